@@ -143,17 +143,17 @@ public final class Restoring {
 
     /** Why no restore may begin on this node, and the way out; empty if it may. */
     public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
-        if (!observation.isExpected()) {
+        Optional<Restore> underWay = observation.group().clusterMark().flatMap(ClusterMark::restore);
+        boolean repeated = underWay.filter(
+                        restore -> restore.on().equals(observation.self().id()))
+                .isPresent();
+        if (!observation.isExpected() && !repeated) {
             return Optional.of(refuse(
                     "run the command on an instance that is in service",
                     "this instance is leaving group " + observation.group().name() + ", or is not in it yet"));
         }
-        Optional<Restore> other = observation
-                .group()
-                .clusterMark()
-                .flatMap(ClusterMark::restore)
-                .filter(restore -> !restore.on().equals(observation.self().id()))
-                .filter(restore -> observation.group().mayReturn(restore.on()));
+        Optional<Restore> other =
+                underWay.filter(restore -> !repeated && observation.group().mayReturn(restore.on()));
         if (other.isPresent()) {
             InstanceId on = other.get().on();
             return Optional.of(refuse(
@@ -301,6 +301,15 @@ public final class Restoring {
                 .flatMap(ClusterMark::restore)
                 .filter(restore -> restore.on().equals(observation.self().id()))
                 .isPresent();
+    }
+
+    /**
+     * Whether an interrupted restore may continue with the data that it has prepared. If the old data is still in place, its cluster may
+     * have accepted writes since then, so the restore begins again with all checks.
+     */
+    public static boolean mayResume(ClusterId prepared, Observation observation) {
+        return isUnderWayHere(prepared, observation)
+                && !observation.dataDirectory().holdsData();
     }
 
     /** Whether the restored cluster may start. */

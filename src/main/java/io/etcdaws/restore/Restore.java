@@ -124,7 +124,7 @@ public final class Restore {
         data.requireOwner();
         Observation seen = site.look();
         Optional<ClusterId> placed = ownCluster(seen).filter(id -> isPlaced(id, seen));
-        Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.isUnderWayHere(id, seen));
+        Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.mayResume(id, seen));
         try {
             boolean underWay = placed.isPresent() || prepared.isPresent();
             if (underWay && !request.dryRun() && isSameRequest()) {
@@ -241,14 +241,7 @@ public final class Restore {
             return restored;
         } catch (CommandFailed | IOException | RuntimeException e) {
             data.putBack(self.id());
-            // If AWS did not answer, the group may be marked all the same. This command then continues with the
-            // prepared data.
-            boolean mayBeMarked = e instanceof CommandFailed failed
-                    && failed.exitCode() == ExitCode.AWS
-                    && data.begun().isPresent();
-            if (!mayBeMarked) {
-                data.cleanUp();
-            }
+            data.cleanUp();
             throw e;
         }
     }

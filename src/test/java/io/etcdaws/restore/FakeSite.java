@@ -46,7 +46,7 @@ final class FakeSite implements Site {
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayMark = true;
-    boolean hearsThatItMarked = true;
+    boolean killedAfterMarking;
 
     FakeSite(Path data) {
         this.data = data;
@@ -126,8 +126,8 @@ final class FakeSite implements Site {
             throw new CommandFailed(ExitCode.AWS, "cannot write the group's mark: not allowed");
         }
         mark = written.toString();
-        if (!hearsThatItMarked && written.restore().isPresent()) {
-            throw new CommandFailed(ExitCode.AWS, "cannot write the group's mark: no answer");
+        if (killedAfterMarking && written.restore().isPresent()) {
+            throw new BrokenOff();
         }
     }
 

@@ -148,16 +148,16 @@ class RestoreTest {
     }
 
     @Test
-    void continuesWithThePreparedDataIfAwsMarkedTheGroupWithoutAnAnswer() throws Exception {
-        site.hearsThatItMarked = false;
-        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+    void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
+        site.killedAfterMarking = true;
+        assertThrows(FakeSite.BrokenOff.class, () -> restore(snapshot.toString(), false));
         assertEquals("old", inPlace());
 
-        site.hearsThatItMarked = true;
+        site.killedAfterMarking = false;
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
-        assertEquals(1, restored(), "the prepared data was used");
+        assertEquals(2, restored(), "the data was prepared again");
     }
 
     @Test

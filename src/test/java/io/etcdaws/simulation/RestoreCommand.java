@@ -118,7 +118,7 @@ final class RestoreCommand {
         Optional<Refuse> refusal = Restoring.mayBegin(seen, replace);
         if (data != null && isPlaced(data, seen)) {
             look(this::finish);
-        } else if (machine.prepared != null && Restoring.isUnderWayHere(machine.prepared.cluster, seen)) {
+        } else if (machine.prepared != null && Restoring.mayResume(machine.prepared.cluster, seen)) {
             place();
         } else if (refusal.isPresent()) {
             end("is refused: " + refusal.get().reason().why());
