@@ -175,9 +175,15 @@ final class Forming {
         boolean hadCluster =
                 observation.group().clusterMark().filter(it -> !it.forming()).isPresent()
                         || observation.continuity().clusterSeen().isPresent();
-        return observation.peersFilePresent() && observation.dataDirectory().isUnknown() && hadCluster
-                ? Optional.of(
-                        Restart.decide("it was a member before, and its group has had a cluster", observation, policy))
+        // No cluster forms while this instance is leaving, so its data must serve if there is any.
+        boolean leaves = observation.waitsAt(Transition.TERMINATING);
+        return observation.peersFilePresent() && observation.dataDirectory().isUnknown() && (hadCluster || leaves)
+                ? Optional.of(Restart.decide(
+                        hadCluster
+                                ? "it was a member before, and its group has had a cluster"
+                                : "this instance is terminating, and may have data that is needed",
+                        observation,
+                        policy))
                 : Optional.empty();
     }
 
@@ -244,9 +250,7 @@ final class Forming {
                 .filter(Instance::isLeaving)
                 .map(Describe::instance)
                 .toList();
-        return leaving.isEmpty()
-                        || predecessor().isPresent()
-                        || observation.dataDirectory().isUnknown()
+        return leaving.isEmpty() || predecessor().isPresent()
                 ? Optional.empty()
                 : Optional.of(Wait.untilSafe(
                         "instances to be terminated: " + String.join(", ", leaving),

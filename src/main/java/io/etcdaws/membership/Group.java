@@ -59,7 +59,7 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
     }
 
     /** The instances that may have data: expected ones, and those that are leaving but still exist. */
-    List<Instance> mayHoldData() {
+    public List<Instance> mayHoldData() {
         return instances.stream()
                 .filter(instance -> instance.expected() || instance.isLeaving())
                 .toList();

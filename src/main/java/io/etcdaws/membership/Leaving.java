@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  * <p>If EC2 may end the instance soon, the node transfers the leadership once, and leaves as soon as the group has
  * enough voters without it.
  */
-final class Leaving {
+public final class Leaving {
     private static final String WAY_OUT =
             "start more members, or let new ones join. To shut down the whole cluster, set the group's desired"
                     + " capacity to 0";
@@ -60,6 +60,24 @@ final class Leaving {
         return noticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
                 .map(leaving -> leaving.end(found));
+    }
+
+    /**
+     * Whether a terminating instance extends its hook between rounds. It does until a round lets it end, so that a full disk or another
+     * failure cannot cost its data. A restore on another node may be waiting for its end.
+     *
+     * @param group as it was seen last
+     * @param last the last decision, which may be older than the notice
+     */
+    public static boolean keepsInstance(Group group, Optional<Decision> last) {
+        return group.desiredCapacity() > 0
+                && last.filter(Leaving::letsInstanceEnd).isEmpty();
+    }
+
+    private static boolean letsInstanceEnd(Decision decided) {
+        return decided instanceof CompleteLifecycle complete
+                ? complete.transition() == Transition.TERMINATING
+                : decided.reason().rule() == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle);
     }
 
     /** The decision of a node that EC2 may end soon; empty if there is nothing to do. */
@@ -108,7 +126,8 @@ final class Leaving {
         if (isNoMember(found) && !mayHoldData() && noEtcdHere()) {
             return gone("this node has no data, and is not a member of a cluster");
         }
-        if (mayHoldData() && !observation.continuity().settled()) {
+        boolean mayStart = Restart.withoutLog(observation.dataDirectory()).isEmpty();
+        if (mayHoldData() && mayStart && !observation.continuity().settled()) {
             return Restart.decide("this instance is terminating, but a quorum may need its data", observation, policy);
         }
         return hold(
@@ -270,7 +289,9 @@ final class Leaving {
 
     /** Waits, and delays the end of this instance meanwhile if a hook allows that. */
     static Decision holdOr(String waitingFor, String wayOut, Reason reason, Observation observation, Policy policy) {
-        return policy.periodic().isPresent() && observation.waitsAt(Transition.TERMINATING)
+        return policy.periodic().isPresent()
+                        && observation.waitsAt(Transition.TERMINATING)
+                        && observation.group().desiredCapacity() > 0
                 ? new HoldLifecycle(Transition.TERMINATING, waitingFor, wayOut, reason)
                 : Wait.untilSafe(waitingFor, wayOut, reason);
     }

@@ -72,8 +72,9 @@ final class PeriodicRules {
                         file,
                         rules.reason(
                                 Rule.NO_CHANGE_NEEDED,
-                                "all " + Describe.count(view.voters().size(), "voter") + " are healthy and match the"
-                                        + " group")));
+                                view.voters().size() == 1
+                                        ? "the only voter is healthy and matches the group"
+                                        : "all " + view.voters().size() + " voters are healthy and match the group")));
     }
 
     private Optional<Decision> markGroup() {

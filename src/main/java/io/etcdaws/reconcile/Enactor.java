@@ -22,7 +22,6 @@ import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.State;
 import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Restart;
 import io.etcdaws.membership.Rule;
@@ -261,10 +260,16 @@ final class Enactor implements Visitor<Optional<Next>> {
 
     // Members.
 
-    /** First checks the file: a member that was added and cannot start would count against the quorum and block other nodes. */
+    /**
+     * First checks the file: a member that was added and cannot start would count against the quorum and block other nodes. A node that
+     * leaves needs no file.
+     */
     @Override
     public Optional<Next> on(ChangeMembership change) {
         begin("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
+        if (change.reason().rule() == Rule.LEAVE_CLUSTER) {
+            return apply(change);
+        }
         run.services()
                 .writer()
                 .tell(new PeersFileWriter.Check(replies(
@@ -317,7 +322,6 @@ final class Enactor implements Visitor<Optional<Next>> {
             run.pacing().madeProgress();
             return rest(changed.detail(), false, Duration.ZERO);
         }
-        extendWhileLeaving();
         if (outcome instanceof ChangeOutcome.Overtaken) {
             run.narrator().cameToNothing("the members changed in the meantime; checking again", run.now());
             return checkSoon("the members to stay unchanged");
@@ -348,22 +352,6 @@ final class Enactor implements Visitor<Optional<Next>> {
                 "etcd refused the change for now: " + refused.detail(),
                 false,
                 run.pacing().afterRefusal());
-    }
-
-    /** Keeps the lifecycle hook from expiring while this node's member tries to leave. */
-    private void extendWhileLeaving() {
-        Observation seen = observed.orElseThrow().observation();
-        boolean leaving = run.decision().orElseThrow().reason().rule() == Rule.LEAVE_CLUSTER;
-        if (leaving && seen.waitsAt(Transition.TERMINATING) && hooks.isHeartbeatDue()) {
-            hooks.extended();
-            run.services().group().hold(self(), group(), Transition.TERMINATING).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    log.warn(
-                            "cannot delay the termination of this instance: {}",
-                            AwsFailure.unwrap(failure).getMessage());
-                }
-            });
-        }
     }
 
     // The auto scaling group.

@@ -1,16 +1,28 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.membership.Group;
+import io.etcdaws.membership.Leaving;
 import io.etcdaws.membership.LifecycleState;
+import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.Transition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** When the lifecycle hooks of this instance are extended, and when they are completed again. */
 final class LifecycleHooks {
+    private static final Logger log = LoggerFactory.getLogger(LifecycleHooks.class);
+
     /** The shortest timeout of a lifecycle hook is 30 s, and one heartbeat may fail. */
-    private static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(10);
+    static final Duration BETWEEN_HEARTBEATS = Duration.ofSeconds(10);
+
+    /** By then, a round that holds the instance has sent its own heartbeat. */
+    private static final Duration OVERDUE = Duration.ofSeconds(15);
 
     /** An instance continues within seconds after its lifecycle action is completed. If not, it is completed again. */
     private static final Duration UNTIL_COMPLETED_AGAIN = Duration.ofMinutes(1);
@@ -30,8 +42,32 @@ final class LifecycleHooks {
         }
     }
 
+    /** Keeps the terminate hook from expiring while rounds fail, hang, or do something else. */
+    void extendIfOverdue(Node self, Group group) {
+        boolean completed = run.situation()
+                .handled()
+                .filter(state -> state.waitsAt(Transition.TERMINATING))
+                .isPresent();
+        if (isEnding() && !completed && Leaving.keepsInstance(group, run.decision()) && isUnextendedFor(OVERDUE)) {
+            run.services()
+                    .group()
+                    .hold(self, group.name(), Transition.TERMINATING)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            log.warn(
+                                    "cannot delay the termination of this instance: {}",
+                                    AwsFailure.unwrap(failure).getMessage());
+                        }
+                    });
+        }
+    }
+
     boolean isHeartbeatDue() {
-        return Duration.between(extendedAt, run.now()).compareTo(BETWEEN_HEARTBEATS) >= 0;
+        return isUnextendedFor(BETWEEN_HEARTBEATS);
+    }
+
+    private boolean isUnextendedFor(Duration time) {
+        return Duration.between(extendedAt, run.now()).compareTo(time) >= 0;
     }
 
     void extended() {
@@ -52,10 +88,13 @@ final class LifecycleHooks {
 
     /** A pause, shortened to the next heartbeat if this instance is terminating. */
     Duration orHeartbeat(Duration pause) {
-        boolean ends = run.situation()
+        return isEnding() && pause.compareTo(BETWEEN_HEARTBEATS) > 0 ? BETWEEN_HEARTBEATS : pause;
+    }
+
+    private boolean isEnding() {
+        return run.situation()
                 .notice()
                 .filter(notice -> notice.kind() != Notice.Kind.AT_RISK)
                 .isPresent();
-        return ends && pause.compareTo(BETWEEN_HEARTBEATS) > 0 ? BETWEEN_HEARTBEATS : pause;
     }
 }

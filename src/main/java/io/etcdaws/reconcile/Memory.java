@@ -17,7 +17,7 @@ import java.util.Set;
 /**
  * What a round knows from earlier rounds. Immutable.
  *
- * @param expected the expected instances in the last answer
+ * @param listed the instances that may have data; one that is leaving counts, because an answer of AWS may lack it
  * @param groupSince since when they have been unchanged, without a running etcd that may have data
  * @param groupScannedAt when they were last read
  * @param groupScans how many times in a row they were read unchanged
@@ -26,17 +26,17 @@ import java.util.Set;
  * @param periodic what only periodic mode needs
  */
 record Memory(
-        List<Expected> expected,
+        List<Listed> listed,
         Instant groupSince,
         Instant groupScannedAt,
         int groupScans,
         Map<MemberId, Sighting> sightings,
         Optional<ClusterId> clusterSeen,
         PeriodicMemory periodic) {
-    record Expected(InstanceId id, Optional<Address> address) {}
+    record Listed(InstanceId id, Optional<Address> address, boolean expected) {}
 
     Memory {
-        expected = List.copyOf(expected);
+        listed = List.copyOf(listed);
         sightings = Map.copyOf(sightings);
     }
 
@@ -48,10 +48,10 @@ record Memory(
         if (at.equals(groupScannedAt)) {
             return this;
         }
-        List<Expected> seen = group.expected().stream()
-                .map(instance -> new Expected(instance.id(), instance.address()))
+        List<Listed> seen = group.mayHoldData().stream()
+                .map(instance -> new Listed(instance.id(), instance.address(), instance.expected()))
                 .toList();
-        boolean same = groupScans > 0 && seen.equals(expected);
+        boolean same = groupScans > 0 && seen.equals(listed);
         return new Memory(
                 seen, same ? groupSince : at, at, same ? groupScans + 1 : 1, sightings, clusterSeen, periodic);
     }
@@ -61,14 +61,14 @@ record Memory(
      * booting.
      */
     Memory notQuiet() {
-        return new Memory(expected, groupScannedAt, groupScannedAt, 0, sightings, clusterSeen, periodic);
+        return new Memory(listed, groupScannedAt, groupScannedAt, 0, sightings, clusterSeen, periodic);
     }
 
     /** Forgets the proofs that the instances of these members are gone. */
     Memory withoutProofs(Set<MemberId> members) {
         Map<MemberId, Sighting> left = new HashMap<>(sightings);
         left.keySet().removeAll(members);
-        return new Memory(expected, groupSince, groupScannedAt, groupScans, left, clusterSeen, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, left, clusterSeen, periodic);
     }
 
     /** Adds what EC2 says now, and forgets members that are no longer listed. */
@@ -77,15 +77,15 @@ record Memory(
         seen.replaceAll((member, read) -> Optional.ofNullable(sightings.get(member))
                 .map(before -> before.then(read))
                 .orElse(read));
-        return new Memory(expected, groupSince, groupScannedAt, groupScans, seen, clusterSeen, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, seen, clusterSeen, periodic);
     }
 
     Memory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new Memory(expected, groupSince, groupScannedAt, groupScans, sightings, first, periodic);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, first, periodic);
     }
 
     Memory with(PeriodicMemory known) {
-        return new Memory(expected, groupSince, groupScannedAt, groupScans, sightings, clusterSeen, known);
+        return new Memory(listed, groupSince, groupScannedAt, groupScans, sightings, clusterSeen, known);
     }
 }

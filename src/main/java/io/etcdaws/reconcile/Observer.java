@@ -175,15 +175,15 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
     private void probe(List<Endpoint> endpoints) {
         Duration timeout = sources.probeTimeout();
         for (Endpoint endpoint : endpoints) {
-            // The client has its own timeout, whose message is clearer. A round must not wait forever if that fails.
-            Silent silent = new Silent("no answer within " + timeout.toMillis() + " ms");
-            timers.startSingleTimer(endpoint, new PeerProbed(endpoint.address(), silent), timeout);
             getContext()
                     .pipeToSelf(
                             CompletableFuture.completedStage(endpoint)
                                     .thenCompose(peer -> sources.etcd().probe(peer, timeout)),
                             (state, failure) -> new PeerProbed(
                                     endpoint.address(), failure == null ? state : broken(endpoint, failure)));
+            // Starts after the client's own timeout, which gives a better answer, and ends the round if that one fails.
+            Silent silent = new Silent("no answer within " + timeout.toMillis() + " ms");
+            timers.startSingleTimer(endpoint, new PeerProbed(endpoint.address(), silent), timeout);
         }
     }
 

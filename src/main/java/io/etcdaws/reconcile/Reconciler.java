@@ -8,7 +8,6 @@ import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.Decider;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Until;
@@ -86,6 +85,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private record NextRound() implements Command {}
 
+    private record HeartbeatDue() implements Command {}
+
     private record TimeIsUp() implements Command {}
 
     /**
@@ -131,7 +132,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Optional<Node> self = Optional.empty();
     private Memory memory = Memory.blank();
     private Optional<LocalFiles.Found> local = Optional.empty();
-    private Optional<ClusterMark> mark = Optional.empty();
+    private Optional<Group> lastGroup = Optional.empty();
     private Optional<Instant> groupMissingSince = Optional.empty();
     private Optional<AwsFailure> withoutAws = Optional.empty();
     private boolean converged;
@@ -183,6 +184,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(ObserverAnswered.class, this::onObserverAnswered)
                 .onMessage(Acted.class, acted -> goOn(enactor.ended(acted)))
                 .onMessage(CommandEnded.class, this::onCommandEnded)
+                .onMessage(HeartbeatDue.class, this::onHeartbeatDue)
                 .onMessage(TimeIsUp.class, this::onTimeIsUp)
                 .onMessage(Finish.class, this::onFinish)
                 .onSignal(
@@ -229,7 +231,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Behavior<Command> onGroupGlanced(GroupGlanced glanced) {
         BriefLook.Seen seen = glanced.seen();
-        mark = seen.group().flatMap(Group::clusterMark);
+        lastGroup = seen.group();
         return startAtOnce(seen.node(), local.orElseThrow().etcdEndedEarly()).orElseGet(() -> {
             readMetadata();
             return this;
@@ -247,7 +249,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                                 node,
                                 found.dataDirectory(),
                                 node.map(found::peersFileOf).orElseGet(() -> found.peersFileOf(instance)),
-                                mark,
+                                lastGroup.flatMap(Group::clusterMark),
                                 etcdEndedEarly),
                         run.policy()))
                 .map(decided -> {
@@ -311,11 +313,19 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         run.change(situation -> situation.with(heard, run.now()));
         heard.ifPresent(notice -> log.warn("termination notice: {}", notice.detail()));
+        if (run.isPeriodic()) {
+            timers.startTimerWithFixedDelay(new HeartbeatDue(), LifecycleHooks.BETWEEN_HEARTBEATS);
+        }
         if (timers.isTimerActive(NextRound.class)) {
             timers.startSingleTimer(NextRound.class, new NextRound(), Duration.ZERO);
         } else {
             noticedMeanwhile = true;
         }
+    }
+
+    private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
+        lastGroup.ifPresent(group -> hooks.extendIfOverdue(self.orElseThrow(), group));
+        return this;
     }
 
     // Observe.
@@ -452,7 +462,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         Observed observed = upToDate((Observed) answered.reply());
         Observation seen = observed.observation();
         groupMissingSince = Optional.empty();
-        mark = seen.group().clusterMark();
+        lastGroup = Optional.of(seen.group());
         run.narrator().observed(seen);
         Decision decided = Decider.decide(seen, run.policy());
         memory = observed.memory().with(observed.memory().periodic().withDecision(decided, run.now()));

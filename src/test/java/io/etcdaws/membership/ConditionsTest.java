@@ -52,6 +52,15 @@ class ConditionsTest {
     }
 
     @Test
+    void nodesThatStartedWithDifferentListsAreToldTheWayOut() {
+        Scene scene = scene("a forming list one", "b forming list other", "c not-serving")
+                .list("one", "a, b")
+                .list("other", "b, c");
+        has(Kind.VOID_BOOTSTRAP, "the other nodes are in cluster", "move its member directory away", scene);
+        hasNot(Kind.VOID_BOOTSTRAP, scene.peer("b", "forming list one"));
+    }
+
+    @Test
     void aMemberThatMapsToNoInstanceIsForeign() {
         Scene scene = scene(A, B)
                 .member("15 onprem 10.0.0.3")

@@ -1,9 +1,12 @@
 package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Golden.assertDecides;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Notice.Kind;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +52,28 @@ class LeavingTest {
     @CsvSource({"TERMINATING, wait until safe", "INTERRUPTED, remove a", "AT_RISK, move leadership to b"})
     void onlyAnEndMakesAMemberLeaveThatIsNeeded(Kind kind, String decided) {
         assertDecides(decided, scene(kind));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "voter, Terminating:Wait, 2, true",
+        "voter, InService, 2, true",
+        "voter, Terminating:Wait, 0, false",
+        "not-serving, Terminating:Wait, 2, false"
+    })
+    void keepsTheInstanceUntilARoundLetsItEnd(String etcd, String lifecycle, int desired, boolean keeps) {
+        Scene scene = scene(Kind.TERMINATING, "a " + etcd + ", " + lifecycle, "b leader", "c voter")
+                .desired(desired);
+        Observation seen = scene.observation();
+        assertEquals(keeps, Leaving.keepsInstance(seen.group(), Optional.of(scene.decide())));
+    }
+
+    @Test
+    void letsAnInstanceEndThatARestoreWaitsFor() {
+        Scene scene = scene(Kind.TERMINATING, "a not-serving, Terminating:Wait", "b not-serving")
+                .data(DataDirectory.UNKNOWN)
+                .mark("restoring c2 on i-0000000b replaces c1");
+        assertFalse(Leaving.keepsInstance(scene.observation().group(), Optional.of(scene.decide())));
     }
 
     @Test

@@ -1,7 +1,11 @@
 package io.etcdaws.membership;
 
+import static io.etcdaws.membership.Golden.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,5 +19,29 @@ class RestartTest {
                 .data(DataDirectory.of(new MemberId(member), new ClusterId(0xc1)))
                 .observation();
         assertEquals(inUse, Restart.isInUse(seen));
+    }
+
+    @Test
+    void dataWithoutItsLogNeverStartsAndIsNeverGivenAway() {
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving, Terminating:Wait")
+                .desired(1)
+                .data(new DataDirectory(DataDirectory.Content.WITHOUT_LOG, Optional.empty(), Optional.empty()));
+
+        assertDecides("refuse", scene);
+        assertDecides("hold terminating", scene.periodic().notice(Notice.Kind.TERMINATING));
+    }
+
+    @Test
+    void aNodeThatHasTheDataDoesNotGiveItsClusterUp() {
+        Scene scene = Scene.of("a").nodes("a not-serving").givenUp("c1");
+        InstanceId self = scene.observation().self().id();
+        DataDirectory data =
+                DataDirectory.of(new MemberId(1), new ClusterId(0xc1)).writtenOn(self);
+        Restart.Known known =
+                new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, Optional.empty(), false);
+
+        assertInstanceOf(
+                Decision.Refuse.class, Restart.atOnce(known, scene.policy()).orElseThrow());
     }
 }

@@ -42,6 +42,20 @@ class MemoryTest {
     }
 
     @Test
+    void anAnswerThatLacksALeavingInstanceIsAChange() {
+        Instance leaving = new Instance(
+                new InstanceId("i-0000000f"),
+                Optional.of(new LifecycleState("Terminating:Wait")),
+                InstanceState.RUNNING,
+                Optional.empty(),
+                Set.of(),
+                "a");
+        Memory memory = Memory.blank().withScan(new Group("etcd", 0, List.of(leaving), Optional.empty()), at(0));
+
+        assertEquals(at(9), memory.withScan(group(), at(9)).groupSince());
+    }
+
+    @Test
     void countsTheScansThatShowTheSameGroupEachOnce() {
         Memory memory = Memory.blank();
         for (int second : List.of(0, 3, 3, 6)) {

@@ -240,7 +240,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         isInterrupted();
         pass(Duration.ZERO);
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), applied().change());
+        assertEquals(new Remove(A), askedFor().change());
     }
 
     @Test
@@ -249,7 +249,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         pass(INTERVAL);
         isInterrupted();
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), applied().change());
+        assertEquals(new Remove(A), askedFor().change());
     }
 
     private void isInterrupted() {
@@ -264,7 +264,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         isInterrupted();
         pass(Duration.ZERO);
         scanFails(Kind.UNREACHABLE);
-        assertEquals(new Remove(A), applied().change());
+        assertEquals(new Remove(A), askedFor().change());
     }
 
     @Test
@@ -337,7 +337,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         isInterrupted();
         fileIsRight();
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), applied().change());
+        assertEquals(new Remove(A), askedFor().change());
     }
 
     @Test
@@ -376,12 +376,12 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         isToEnd();
         pass(Duration.ZERO);
         scanned(withSelf("Terminating:Wait"));
-        changeEnds(new ChangeOutcome.Refused("unhealthy cluster", false));
-        heldAgain();
-        pass(REFUSAL_DELAY);
-        scanned(withSelf("Terminating:Wait"));
-        changeEnds(new ChangeOutcome.Locked("i-0000000b"));
-        groupActions.expectNone();
+        askedFor().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
+        // The next round never ends.
+        for (int beat = 0; beat < 2; beat++) {
+            pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+            heldAgain();
+        }
     }
 
     private void heldAgain() {

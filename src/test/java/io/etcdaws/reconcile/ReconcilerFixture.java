@@ -260,6 +260,10 @@ abstract class ReconcilerFixture {
     /** The change that is asked for, once it is known that the peers file can be written. */
     Apply applied() {
         canBeWritten();
+        return askedFor();
+    }
+
+    Apply askedFor() {
         return changer.expectMessageClass(Apply.class);
     }
 

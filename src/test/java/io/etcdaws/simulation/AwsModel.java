@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  */
 final class AwsModel {
     static final long REMEMBERED = 30_000;
-    private static final long HOOK_TIMEOUT = 60_000;
+    static final long HOOK_TIMEOUT = 60_000;
 
     /** Heartbeats hold an instance for no longer than 100 timeouts. */
     private static final int MOST_TIMEOUTS = 100;
@@ -229,6 +229,9 @@ final class AwsModel {
         String lifecycle = machine.lifecycle;
         machine.hookTimeout = world.time.after(HOOK_TIMEOUT, () -> {
             if (machine.lifecycle.equals(lifecycle)) {
+                if (waitsAt(machine, Transition.TERMINATING)) {
+                    world.each(invariant -> invariant.expires(machine));
+                }
                 goOn(machine);
             }
         });
@@ -321,6 +324,7 @@ final class AwsModel {
     /** Gives a machine another address. */
     void readdress(SimulatedInstance machine) {
         launched++;
+        machine.oldAddresses.add(machine.address);
         machine.address = newAddress();
         changed();
     }

@@ -19,6 +19,10 @@ final class DataDisk {
     @Nullable
     InstanceId writtenOn;
 
+    /** The disk of another machine that this one was copied from. */
+    @Nullable
+    DataDisk original;
+
     /** Whether the data is older than what this member has acknowledged: nobody can tell that from the disk. */
     boolean rolledBack;
 

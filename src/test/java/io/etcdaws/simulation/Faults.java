@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
+import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Member;
@@ -66,10 +67,11 @@ final class Faults {
                     List.copyOf(machine.programs).forEach(world::crash);
                 }
             }
-            case TWIN -> world.startDaemon(machine);
+            case TWIN -> world.startPeriodic(machine);
             case KILL_ETCD -> killEtcd(machine);
             case FREEZE_ETCD -> freeze(machine, millis);
             case LOSE_DISK -> {
+                world.recovery.struck(Step.Kind.LOSE_DISK);
                 machine.data = null;
                 machine.prepared = null;
                 machine.peersFile = step.amount() % 2 == 0 ? null : machine.peersFile;
@@ -116,7 +118,8 @@ final class Faults {
                 world.time.after(30_000, () -> aws.terminate(machine));
             }
             case REBALANCE -> {
-                machine.notice = Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance recommendation"));
+                machine.notice = machine.notice.or(
+                        () -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance recommendation")));
                 aws.launch();
                 world.time.after(45_000, () -> aws.retire(machine));
             }
@@ -128,6 +131,7 @@ final class Faults {
                 }
             }
             case RESTORE -> new RestoreCommand(world, machine, step.amount() % 2 == 1).run();
+            case GIVE_UP -> giveUp(machine, machines, millis);
             case FULL_DATABASE -> {
                 world.api.full(true);
                 world.time.after(millis, () -> world.api.full(false));
@@ -160,9 +164,24 @@ final class Faults {
     private void copyDisk(SimulatedInstance from, SimulatedInstance to) {
         if (from != to && from.data != null) {
             to.data = from.data.copy();
+            to.data.original = from.data;
+            world.recovery.struck(Step.Kind.COPY_DISK);
             to.peersFile = from.peersFile;
             world.reboot(to);
         }
+    }
+
+    private void giveUp(SimulatedInstance survivor, List<SimulatedInstance> machines, long millis) {
+        Optional<ClusterMark> mark = world.aws.mark.filter(it -> !it.forming());
+        List<SimulatedInstance> others =
+                machines.stream().filter(machine -> machine != survivor).toList();
+        if (mark.isEmpty() || others.isEmpty() || !world.plan.dataSeen() || !world.plan.decidesStarts()) {
+            return;
+        }
+        survivor.etcdDisabledUntil = Math.min(world.time.now() + millis, world.plan.quietAt());
+        others.forEach(machine -> machine.data = null);
+        others.get(0).givenUp = mark.map(ClusterMark::cluster);
+        machines.forEach(world::reboot);
     }
 
     private void rollBackDisk(SimulatedInstance machine, long millis) {
@@ -170,6 +189,7 @@ final class Faults {
         world.time.after(millis, () -> {
             if (machine.runs() && before != null && !world.quiet) {
                 before.rolledBack = true;
+                world.recovery.struck(Step.Kind.ROLL_BACK_DISK);
                 machine.data = before;
                 world.reboot(machine);
             }

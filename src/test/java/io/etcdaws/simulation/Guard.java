@@ -7,59 +7,57 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The guards of rules 4 to 7 and of a change's execution, each a method of the program that says no. {@link GuardedLoader} has
+ * The guards of the rules and of a change's execution, each a method of the program that says no. {@link GuardedLoader} has
  * them ask here, so that a test can have one of them always say yes, and see which have said no.
  */
 public enum Guard {
     STANDING(
-            "membership.Standing",
-            "ofSelf",
-            Permits.EMPTY,
-            "4, 5a: only an instance that its group expects becomes a member"),
-    REMOVED_DATA("membership.OldData", "removed", Permits.EMPTY, "3b: a removed member's data is set aside"),
-    OWN_ETCD("membership.Joining", "ownEtcd", Permits.EMPTY, "4: nobody joins whose etcd runs as something else"),
+            "membership.Standing", "ofSelf", Permits.EMPTY, "only an instance that its group expects becomes a member"),
+    REMOVED_DATA("membership.OldData", "removed", Permits.EMPTY, "a removed member's data is set aside"),
+    OWN_ETCD("membership.Joining", "ownEtcd", Permits.EMPTY, "nobody joins whose etcd runs as something else"),
     OTHER_CLUSTER(
             "membership.Joining",
             "otherCluster",
             Permits.EMPTY,
-            "4: nobody joins while members of another cluster are in the group"),
-    DEAD_FIRST("membership.Joining", "dead", Permits.EMPTY, "4: the dead leave before another joins"),
-    ONE_JOINS("membership.Joining", "othersJoining", Permits.EMPTY, "4: one joins at a time"),
-    ONE_MORE_VOTER(
-            "membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE, "4: quorum with one voter more"),
-    MARK("membership.Forming", "fence", Permits.EMPTY, "5a: a marked group forms no cluster"),
-    UNDER_WAY("membership.Forming", "underWay", Permits.EMPTY, "5a: a cluster that is forming is adopted"),
-    UNKNOWN_PEERS("membership.Forming", "unknownPeers", Permits.EMPTY, "5a: every peer is known not to run"),
-    INCOMPLETE("membership.Forming", "incompleteGroup", Permits.EMPTY, "5a: the group is complete"),
-    UNCLEAR("membership.Forming", "unclearAddresses", Permits.EMPTY, "5a: addresses are clear"),
-    UNSTABLE("membership.Forming", "unstableGroup", Permits.EMPTY, "5a: the group has been the same for a while"),
-    DARK("membership.Removal", "dark", Permits.TRUE, "6: only a member that is dark is removed"),
-    CUT_OFF("membership.Removal", "mayBeCutOff", Permits.FALSE, "6: a machine that runs must refuse connections"),
-    OVER("membership.Removal", "timeToProve", Permits.AT_ONCE, "6: only a member whose instance is over is removed"),
-    QUORUM_LEFT("membership.Removal", "guardQuorum", Permits.EMPTY, "6, 7a: the healthy left are a quorum"),
-    FOREIGN("membership.Removal", "foreign", Permits.FALSE, "6: no foreign member is removed"),
-    COPIED("membership.Restart", "copied", Permits.EMPTY, "3a: a copy of another node's data never starts"),
+            "nobody joins while members of another cluster are in the group"),
+    DEAD_FIRST("membership.Joining", "dead", Permits.EMPTY, "the dead leave before another joins"),
+    ONE_JOINS("membership.Joining", "othersJoining", Permits.EMPTY, "one joins at a time"),
+    ONE_MORE_VOTER("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE, "quorum with one voter more"),
+    MARK("membership.Forming", "fence", Permits.EMPTY, "a marked group forms no cluster"),
+    UNDER_WAY("membership.Forming", "underWay", Permits.EMPTY, "a cluster that is forming is adopted"),
+    UNKNOWN_PEERS("membership.Forming", "unknownPeers", Permits.EMPTY, "every peer is known not to run"),
+    LEAVING("membership.Forming", "leavingInstances", Permits.EMPTY, "no cluster forms while an instance is leaving"),
+    INCOMPLETE("membership.Forming", "incompleteGroup", Permits.EMPTY, "the group is complete"),
+    UNCLEAR("membership.Forming", "unclearAddresses", Permits.EMPTY, "addresses are clear"),
+    UNSTABLE("membership.Forming", "unstableGroup", Permits.EMPTY, "the group has been the same for a while"),
+    DARK("membership.Removal", "dark", Permits.TRUE, "only a member that is dark is removed"),
+    CUT_OFF("membership.Removal", "mayBeCutOff", Permits.FALSE, "a machine that runs must refuse connections"),
+    OVER("membership.Removal", "timeToProve", Permits.AT_ONCE, "only a member whose instance is over is removed"),
+    QUORUM_LEFT("membership.Removal", "guardQuorum", Permits.EMPTY, "the healthy left are a quorum"),
+    FOREIGN("membership.Removal", "foreign", Permits.FALSE, "no foreign member is removed"),
+    COPIED("membership.Restart", "copied", Permits.EMPTY, "a copy of another node's data never starts"),
     KEPT_VOTE(
             "membership.Leaving",
             "isReplaced",
             Permits.TRUE,
-            "7a: a healthy voter stays until the group has all its voters without it"),
-    NEEDED_DATA("membership.Leaving", "mayHoldData", Permits.FALSE, "7a: data that may be needed is not let go"),
-    BLAST_RADIUS("membership.GroupLoss", "decide", Permits.EMPTY, "7b: nothing is done on an unconfirmed loss"),
-    UPKEEP_REMOVES(
+            "a healthy voter stays until the group has all its voters without it"),
+    NEEDED_DATA("membership.Leaving", "mayHoldData", Permits.FALSE, "data that may be needed is not let go"),
+    HEARTBEAT(
+            "reconcile.LifecycleHooks",
+            "isUnextendedFor",
+            Permits.FALSE,
+            "a terminate hook is extended while data is needed"),
+    BLAST_RADIUS("membership.GroupLoss", "decide", Permits.EMPTY, "nothing is done on an unconfirmed loss"),
+    PERIODIC_REMOVES(
             "membership.PeriodicRules",
             "removeDeadMember",
             Permits.EMPTY,
-            "7: the dead are removed where nobody joins, too"),
-    IN_STEP("membership.ClusterView", "inStep", Permits.TRUE, "7c: only a learner in step gets its vote"),
+            "the dead are removed where nobody joins, too"),
+    IN_STEP("membership.ClusterView", "inStep", Permits.TRUE, "only a learner in step gets its vote"),
     QUORUM_WITH_LEARNER(
-            "membership.ClusterView",
-            "keepsQuorumWithHealthyLearner",
-            Permits.TRUE,
-            "7c: quorum with the learner's vote"),
-    QUORUM_AWAY(
-            "membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE, "7e: quorum without the member that moved"),
-    TURN("membership.Turn", "isOwn", Permits.TRUE, "7: one node acts"),
+            "membership.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE, "quorum with the learner's vote"),
+    QUORUM_AWAY("membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE, "quorum without the member that moved"),
+    TURN("membership.Turn", "isOwn", Permits.TRUE, "one node acts"),
     LAST_LOOK("etcd.QuorumCheck", "judge", Permits.EMPTY, "execution: the last look before a change"),
     NOT_PAUSED("etcd.LockedChange", "tooOld", Permits.EMPTY, "execution: nothing is changed after a pause"),
     ETCD_IN_STEP("simulation.Checks", "inStep", Permits.TRUE, "etcd's own: only a learner in step gets its vote");

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The program with one guard switched off, and where to look for what that guard is for: plans of the situations in which it matters,
@@ -133,6 +135,13 @@ public final class Hunts {
         return new Part(kind, who, FORMED + from, FORMED + to, least, most);
     }
 
+    private static List<Part> retiredWhileEtcdKeepsCrashing() {
+        Stream<Part> crashes =
+                LongStream.range(0, 200).mapToObj(i -> then(Kind.KILL_ETCD, 0, i * 100, i * 100 + 1, 1, 1));
+        return Stream.concat(Stream.of(then(Kind.RETIRE, 0, 0, 1, 1, 1)), crashes)
+                .toList();
+    }
+
     /** The hunt for what a guard prevents. */
     private static Hunt of(Guard guard) {
         return switch (guard) {
@@ -150,8 +159,8 @@ public final class Hunts {
                         then(Kind.STRAY_ETCD, 3, 3_000, 6_000, 1, 1),
                         then(Kind.FREEZE_ETCD, 0, 5_000, 8_000, 40, 40),
                         then(Kind.FREEZE_ETCD, 1, 5_000, 8_000, 40, 40));
-            case DEAD_FIRST -> of(then(Kind.TERMINATE, 1, 0, 5_000, 1, 1)).besides(Guard.UPKEEP_REMOVES);
-            case UPKEEP_REMOVES ->
+            case DEAD_FIRST -> of(then(Kind.TERMINATE, 1, 0, 5_000, 1, 1)).besides(Guard.PERIODIC_REMOVES);
+            case PERIODIC_REMOVES ->
                 of(then(Kind.SCALE_IN, 0, 0, 1, 1, 1), then(Kind.TERMINATE, 1, 1, 3_000, 1, 1))
                         .of(4);
             case ONE_JOINS ->
@@ -196,6 +205,13 @@ public final class Hunts {
             case KEPT_VOTE -> of(then(Kind.REFRESH, 1, 0, 5_000, 1, 1)).withHooks();
             case NEEDED_DATA ->
                 of(then(Kind.POWER_CUT_AND_RETIRE, 0, 0, 5_000, 1, 40)).withHooks();
+            case HEARTBEAT ->
+                of(then(Kind.FREEZE_ETCD, 0, 0, 1, 150, 150), then(Kind.RETIRE, 0, 1, 5_000, 1, 1))
+                        .of(1)
+                        .withHooks()
+                        .lastingLong();
+            case LEAVING ->
+                new Hunt(retiredWhileEtcdKeepsCrashing()).of(1).withHooks().once();
             case BLAST_RADIUS ->
                 of(
                                 then(Kind.SCALE_OUT, 0, 0, 1, 2, 2),

@@ -32,6 +32,9 @@ abstract class Invariant {
     /** A copy of the program lets the group terminate its instance. */
     void released(Program program) {}
 
+    /** The terminate hook of a machine expires, because nobody has extended it. */
+    void expires(SimulatedInstance machine) {}
+
     /** A copy of the program ends the etcd on its machine. */
     void stops(SimulatedInstance machine) {}
 
@@ -43,6 +46,9 @@ abstract class Invariant {
 
     /** A round has ended. */
     void round(Program program, Round round) {}
+
+    /** Some seconds have passed, whether or not a program runs. */
+    void tick() {}
 
     /** The schedule is over. */
     void over() {}

@@ -90,6 +90,34 @@ final class Invariants {
         /** Clusters with data that etcd has found at its start, but that the program may not look at. */
         private final Set<ClusterId> unseen = new HashSet<>();
 
+        /** When AWS has last listed each instance to each program. */
+        private final Map<Program, Map<InstanceId, Long>> listedAt = new HashMap<>();
+
+        /** Instances that all answers of AWS have lacked during the stable margin of a node that then formed a cluster. */
+        private final Set<SimulatedInstance> omitted = new HashSet<>();
+
+        @Override
+        void round(Program program, Round round) {
+            Map<InstanceId, Long> listed = listedAt.computeIfAbsent(program, any -> new HashMap<>());
+            round.observation()
+                    .ifPresent(seen -> seen.group()
+                            .instances()
+                            .forEach(instance -> listed.put(instance.id(), program.roundBegan)));
+        }
+
+        @Override
+        void wrote(Program program, String text) {
+            if (program.machine.data == null && !world.weather.awsIsHonest()) {
+                long since = world.time.now() - program.policy().stableMargin().toMillis();
+                Map<InstanceId, Long> listed = listedAt.getOrDefault(program, Map.of());
+                world.aws.machines().stream()
+                        .filter(machine -> machine.data != null
+                                && !listed.isEmpty()
+                                && listed.getOrDefault(machine.id, Long.MIN_VALUE) < since)
+                        .forEach(omitted::add);
+            }
+        }
+
         @Override
         void launches(SimulatedInstance machine) {
             if (machine.data != null && !world.plan.dataSeen()) {
@@ -121,6 +149,7 @@ final class Invariants {
             boolean dataLeft = world.aws.machines().stream()
                     // A copy never starts, so nobody sees it from outside.
                     .filter(machine -> !machine.state.terminal() && machine.inGroup && !machine.holdsCopy())
+                    .filter(machine -> !omitted.contains(machine))
                     .filter(machine -> machine.data != null
                             && others.contains(machine.data.cluster)
                             && world.recovery.isListed(machine.data))
@@ -276,6 +305,10 @@ final class Invariants {
             // Also one that is merely cut off from whoever removed it.
             boolean living = world.etcd.processes().stream()
                     .filter(each -> each.self().equals(id) && each.ready && !each.frozen)
+                    // Unknown to EC2 and cut off from the leader, a member looks like a terminated one.
+                    .filter(each -> !each.machine.namedLikeAnInstance || world.reachable(leader, id))
+                    // A copy that nobody could see may serve at an address that nobody asks.
+                    .filter(each -> each.disk.original == null || world.plan.dataSeen())
                     .anyMatch(each -> each.machine != flight.program().machine);
             // If it removes itself, that a copy of it serves elsewhere is the business of ACopyNeverStarts.
             if (living && remove.member().voter() && !flight.program().machine.hasDataOf(id)) {
@@ -514,7 +547,7 @@ final class Invariants {
 
     /** Where the leader's node can make a change that is due, other nodes leave it to it for a while. */
     final class TheLeadersNodeActs extends Invariant {
-        private static final Set<Rule> UPKEEP =
+        private static final Set<Rule> OF_THE_LEADER =
                 Set.of(Rule.PROMOTE_LEARNER, Rule.REMOVE_STUCK_LEARNER, Rule.CORRECT_PEER_URL);
 
         @Override
@@ -522,7 +555,7 @@ final class Invariants {
             Optional<ChangeMembership> change = round.decision()
                     .filter(ChangeMembership.class::isInstance)
                     .map(ChangeMembership.class::cast)
-                    .filter(made -> UPKEEP.contains(made.reason().rule()));
+                    .filter(made -> OF_THE_LEADER.contains(made.reason().rule()));
             EtcdProcess own = program.machine.etcd;
             if (change.isEmpty() || own == null || world.plan.mode() != Mode.PERIODIC) {
                 return;
@@ -634,13 +667,49 @@ final class Invariants {
 
     /** An etcd never starts with data that was copied from another node: two members with one id would vote. */
     final class ACopyNeverStarts extends Invariant {
+        private final Map<SimulatedInstance, Program> deciders = new HashMap<>();
+        private final Map<EtcdProcess, Long> readyAt = new HashMap<>();
+        private final Set<DataDisk> started = new HashSet<>();
+
         @Override
         void launches(SimulatedInstance machine) {
             // Who may not see the data directory cannot know. Without a decision before each start nobody looks.
             boolean looked = world.plan.dataSeen() && world.plan.decidesStarts();
-            if (looked && machine.holdsCopy()) {
+            if (looked && (machine.holdsCopy() || originalServes(machine))) {
                 throw violated("etcd starts on " + machine + " with data that was copied from another node");
             }
+        }
+
+        @Override
+        void round(Program program, Round round) {
+            if (!program.isPeriodic()) {
+                deciders.put(program.machine, program);
+            }
+        }
+
+        @Override
+        void ready(EtcdProcess process) {
+            readyAt.put(process, world.time.now());
+        }
+
+        /** Whatever the note beside a copy says: before its first start, the original could be seen to serve. */
+        private boolean originalServes(SimulatedInstance machine) {
+            DataDisk data = machine.data;
+            if (data == null || data.original == null || !started.add(data)) {
+                return false;
+            }
+            Program decider = Objects.requireNonNull(deciders.get(machine));
+            return machine.inGroup
+                    && world.weather.awsIsHonest()
+                    && !world.weather.awsFailedSince(decider.startedAt)
+                    && !decider.missedSince(decider.startedAt)
+                    && !decider.pausedSince(decider.startedAt)
+                    && !world.disturbedSince(decider.startedAt)
+                    && world.etcd.processes().stream()
+                            .filter(process ->
+                                    process.disk == data.original && !process.frozen && process.machine.inGroup)
+                            .filter(process -> readyAt.getOrDefault(process, Long.MAX_VALUE) < decider.startedAt)
+                            .anyMatch(process -> world.network.connected(machine.address, process.address()));
         }
     }
 
@@ -762,6 +831,18 @@ final class Invariants {
         }
 
         @Override
+        void expires(SimulatedInstance machine) {
+            long since = world.time.now() - AwsModel.HOOK_TIMEOUT / 2;
+            boolean couldExtend = world.weather.awsIsHonest()
+                    && !world.weather.awsFailedSince(since)
+                    && machine.periodic().stream()
+                            .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
+            if (couldExtend) {
+                check(machine, "the terminate hook of " + machine + " expires");
+            }
+        }
+
+        @Override
         void setsAside(SimulatedInstance machine) {
             check(machine, "the data on " + machine + " is set aside");
         }
@@ -771,7 +852,7 @@ final class Invariants {
             if (data == null
                     || !served.contains(data.cluster)
                     || data.rolledBack
-                    || !world.plan.dataSeen()
+                    || world.recovery.diskLostUnseen()
                     || machine.holdsCopy()
                     || world.strays.contains(data.cluster)
                     || isReplaced(data)) {
@@ -864,13 +945,9 @@ final class Invariants {
         private long missingSince = -1;
 
         @Override
-        void round(Program program, Round round) {
-            boolean missing = world.quiet
-                    && world.leader().isEmpty()
-                    && world.recovery.isQuorumIntact()
-                    && !world.recovery.diskLostUnseen();
+        void tick() {
             long now = world.time.now();
-            if (!missing) {
+            if (!world.recovery.isDueToServe()) {
                 missingSince = -1;
             } else if (missingSince < 0) {
                 missingSince = now;
@@ -883,6 +960,21 @@ final class Invariants {
 
     /** A voter whose instance EC2 does not know is not removed before that has been so for a while since it last served. */
     final class AProofBeginsAtTheEnd extends Invariant {
+        /** Since when a program's questions to a host have had no answer. They may have been lost while it still served. */
+        private final Map<Map.Entry<Program, SimulatedInstance>, Long> unanswered = new HashMap<>();
+
+        @Override
+        void round(Program program, Round round) {
+            round.observation()
+                    .ifPresent(seen -> world.outsiders.forEach(host -> {
+                        if (seen.peers().get(host.address) instanceof Serving) {
+                            unanswered.remove(Map.entry(program, host));
+                        } else if (seen.peers().containsKey(host.address)) {
+                            unanswered.putIfAbsent(Map.entry(program, host), program.roundBegan);
+                        }
+                    }));
+        }
+
         @Override
         void changed(EtcdProcess leader, Entry entry, InFlight flight) {
             if (!(flight.change() instanceof Remove remove) || remove.member().learner()) {
@@ -891,6 +983,9 @@ final class Invariants {
             world.outsiders.stream()
                     .filter(host -> remove.member().name().equals(host.id.value()))
                     .filter(host -> flight.sentAt() - host.goneSince < CONFIRMED_AFTER)
+                    .filter(host -> flight.sentAt()
+                                    - unanswered.getOrDefault(Map.entry(flight.program(), host), flight.sentAt())
+                            < CONFIRMED_AFTER)
                     .findFirst()
                     .ifPresent(host -> {
                         throw violated(flight + " removed a voter that served shortly before");

@@ -58,7 +58,7 @@ final class MutantsTest {
     }
 
     /**
-     * Why no schedule needs the guard of 7c: a cluster that serves with quorum keeps it when a learner that serves gets its vote,
+     * Why no schedule needs the guard of a promotion: a cluster that serves with quorum keeps it when a learner that serves gets its vote,
      * whatever the number of voters. The guard says no only where this node reaches fewer of them than the leader does.
      */
     @Test

@@ -204,7 +204,7 @@ final class Program {
 
     // Life and death.
 
-    boolean stays() {
+    boolean isPeriodic() {
         return mode == Mode.PERIODIC;
     }
 

@@ -11,8 +11,10 @@ import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +22,15 @@ import java.util.stream.Stream;
  */
 final class Recovery {
     private final Simulation world;
+    private final Set<Kind> diskFaults = EnumSet.noneOf(Kind.class);
 
     Recovery(Simulation world) {
         this.world = world;
+    }
+
+    /** Notes that a disk was lost, copied or set back. A fault that is only planned excuses nothing. */
+    void struck(Kind diskFault) {
+        diskFaults.add(diskFault);
     }
 
     /**
@@ -82,21 +90,31 @@ final class Recovery {
 
     /** Whether something was done after which only an operator can help, who would have to be told what is on the disks. */
     boolean needsOperator() {
-        boolean movedAmongOthers = world.plan.steps().size() > 1 && world.plan.has(Kind.READDRESS);
         return diskLostUnseen()
-                || movedAmongOthers
+                || movedAmongOthers()
                 || learnerInNobodysWay()
                 || emptyMember()
                 || allOutside()
                 || firstListIsVoid()
+                || unseenDataIsHeld()
                 || witnessWaits()
                 || strangerIsGone()
                 || dataWereLost();
     }
 
+    /** A member is listed at its old address, and other faults may have taken the voters that could correct that. */
+    private boolean movedAmongOthers() {
+        return world.plan.steps().size() > 1
+                && world.aws.machines().stream()
+                        .flatMap(machine -> machine.oldAddresses.stream())
+                        .anyMatch(old -> disksThatRun()
+                                .flatMap(disk -> disk.members().stream())
+                                .anyMatch(member -> member.isAt(old)));
+    }
+
     /** A disk was set back: its member has forgotten what it acknowledged, and nobody can know. */
     boolean diskRolledBack() {
-        return world.plan.has(Kind.ROLL_BACK_DISK);
+        return diskFaults.contains(Kind.ROLL_BACK_DISK);
     }
 
     /**
@@ -113,7 +131,7 @@ final class Recovery {
 
     /** A disk was lost, copied or set back where the program may not look at it. */
     boolean diskLostUnseen() {
-        return !world.plan.dataSeen() && world.plan.has(Kind.LOSE_DISK, Kind.COPY_DISK, Kind.ROLL_BACK_DISK);
+        return !world.plan.dataSeen() && !diskFaults.isEmpty();
     }
 
     /** A cluster all of whose data is on machines that the group does not hold: from within the group nobody sees it. */
@@ -140,6 +158,16 @@ final class Recovery {
                 .isEmpty();
     }
 
+    /** A terminating node has written a peers file, and cannot see whether etcd has made data with it. No cluster may form beside it. */
+    private boolean unseenDataIsHeld() {
+        return dataUnseen()
+                && world.leader().isEmpty()
+                && world.aws.machines().stream()
+                        .anyMatch(machine -> machine.runs()
+                                && machine.lifecycle.equals("Terminating:Wait")
+                                && machine.peersFile != null);
+    }
+
     /** No cluster serves, and a program waits for members of one that it has seen. */
     private boolean witnessWaits() {
         return world.leader().isEmpty()
@@ -150,8 +178,13 @@ final class Recovery {
                                 decision instanceof Wait && decision.reason().rule() == Rule.FORM_NEW_CLUSTER);
     }
 
+    /** Whether no cluster serves, although all faults have stopped and one could. */
+    boolean isDueToServe() {
+        return world.quiet && world.leader().isEmpty() && isQuorumIntact() && !diskLostUnseen();
+    }
+
     /** Whether a quorum of a cluster's voters have their data, as it was, on machines of the group that run. */
-    boolean isQuorumIntact() {
+    private boolean isQuorumIntact() {
         Optional<Entry> latest =
                 Entry.newest(disksThatRun().filter(disk -> disk.decided() && !world.strays.contains(disk.cluster)));
         if (latest.isEmpty() || world.aws.isGivenUp(latest.get().state().cluster())) {

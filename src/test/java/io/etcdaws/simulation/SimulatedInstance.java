@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedInstance {
     final InstanceId id;
     Address address;
+    final List<Address> oldAddresses = new ArrayList<>();
     final String zone;
     final List<Program> programs = new ArrayList<>();
 
@@ -82,6 +83,9 @@ final class SimulatedInstance {
     /** Until when the whole machine does nothing, in milliseconds since the beginning. Then it answers nobody. */
     long pausedUntil;
 
+    /** Until when the service manager does not start etcd. */
+    long etcdDisabledUntil;
+
     /** When it has last booted, in milliseconds since the beginning. */
     long bootedAt;
 
@@ -99,7 +103,7 @@ final class SimulatedInstance {
 
     /** The copies of the program that stay. */
     List<Program> periodic() {
-        return programs.stream().filter(Program::stays).toList();
+        return programs.stream().filter(Program::isPeriodic).toList();
     }
 
     boolean hasDataOf(MemberId member) {

@@ -17,6 +17,7 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
@@ -171,7 +172,7 @@ final class Simulation implements EtcdModel.Watcher {
         boolean settled = plan.mode() == Mode.PERIODIC
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
                 : time.now() > plan.quietAt() + 40_000;
-        return quiet && (settled || hopeless);
+        return quiet && (settled || hopeless) && !recovery.isDueToServe();
     }
 
     private void quieten() {
@@ -296,7 +297,7 @@ final class Simulation implements EtcdModel.Watcher {
         halt(machine);
     }
 
-    void startDaemon(SimulatedInstance machine) {
+    void startPeriodic(SimulatedInstance machine) {
         if (machine.runs() && plan.mode() == Mode.PERIODIC) {
             startProgram(machine, Mode.PERIODIC);
         }
@@ -312,7 +313,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     void stop(Program program) {
         program.die();
-        if (program.machine.programs.remove(program) && !program.stays()) {
+        if (program.machine.programs.remove(program) && !program.isPeriodic()) {
             startEtcdLater(program.machine);
         }
     }
@@ -321,7 +322,7 @@ final class Simulation implements EtcdModel.Watcher {
     void crash(Program program) {
         note(program.machine.id.value(), "the program crashes");
         stop(program);
-        if (program.stays()) {
+        if (program.isPeriodic()) {
             restart(program.machine, 2_000 + random.nextLong(8_000));
         }
     }
@@ -343,7 +344,7 @@ final class Simulation implements EtcdModel.Watcher {
     void restart(SimulatedInstance machine, long after) {
         time.after(after, () -> {
             if (machine.periodic().isEmpty()) {
-                startDaemon(machine);
+                startPeriodic(machine);
             }
         });
     }
@@ -351,7 +352,7 @@ final class Simulation implements EtcdModel.Watcher {
     void ended(Program program, Outcome outcome) {
         note(program.machine.id.value(), "the program ends: " + outcome.message());
         stop(program);
-        if (program.stays()) {
+        if (program.isPeriodic()) {
             restart(program.machine, 5_000);
         } else if (outcome.exitCode() == ExitCode.DONE) {
             launchEtcd(program.machine);
@@ -371,7 +372,9 @@ final class Simulation implements EtcdModel.Watcher {
                 || machine.programs.size() > machine.periodic().size()) {
             return;
         }
-        if (plan.decidesStarts()) {
+        if (machine.etcdDisabledUntil > time.now()) {
+            startEtcdLater(machine);
+        } else if (plan.decidesStarts()) {
             startProgram(machine, Mode.ONCE);
         } else if (machine.fileReady && machine.pausedUntil > time.now()) {
             startEtcdLater(machine);
@@ -423,6 +426,9 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** What an operator does about what the program says that it cannot do by itself. */
     private void operate(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
+        if (decision.reason().rule() == Rule.JOIN_CLUSTER && time.now() > plan.quietAt() + 60_000) {
+            terminateDetachedWithOldData();
+        }
         boolean stuck = (machine.data != null && machine.data.rolledBack && machine.etcd == null)
                 || decision instanceof Refuse
                 || (decision instanceof Wait wait && wait.until() == Until.SAFE)
@@ -448,6 +454,13 @@ final class Simulation implements EtcdModel.Watcher {
             machine.data = null;
             reboot(machine);
         }
+    }
+
+    /** A detached instance cannot read the mark, so its replaced data starts. Nodes that wait for it say to terminate it. */
+    private void terminateDetachedWithOldData() {
+        aws.machines().stream()
+                .filter(machine -> !machine.inGroup && machine.data != null && aws.isGivenUp(machine.data.cluster))
+                .forEach(aws::terminate);
     }
 
     /** Whether a restore on this machine was given up, or that on another one whose instance is lost. */
@@ -557,6 +570,7 @@ final class Simulation implements EtcdModel.Watcher {
     // A client that writes.
 
     private void write() {
+        each(Invariant::tick);
         List<EtcdProcess> serving = etcd.processes().stream()
                 .filter(process -> process.ready && !process.frozen && !strays.contains(process.disk.cluster))
                 .toList();

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.etcdaws.membership.Policy.JoinAs;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.simulation.Step.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +62,43 @@ final class SimulationTest {
         assertTrue(Simulation.tell(calm, stage, told::add).isEmpty());
 
         assertTrue(told.stream().anyMatch(line -> line.endsWith("converged")), String.join("\n", told));
+        stage.close();
+    }
+
+    @Test
+    void theOnlyNodeKeepsItsDataIfItIsTerminatedWithAFullDisk() {
+        assertHolds(1, new Step(30_000, Kind.FULL_DISK, 0, 150), new Step(31_000, Kind.RETIRE, 0, 1));
+    }
+
+    @Test
+    void theOnlyNodeExtendsItsHookWhileItsRoundsFail() {
+        assertHolds(
+                1,
+                new Step(30_000, Kind.READDRESS, 0, 1),
+                new Step(30_001, Kind.FULL_DISK, 0, 150),
+                new Step(30_002, Kind.RETIRE, 0, 1));
+    }
+
+    /** In a group with lifecycle hooks, whose faults last longer than a hook's timeout. */
+    private static void assertHolds(int nodes, Step... steps) {
+        Stage stage = Stage.create();
+        for (long seed = 1; seed <= 10; seed++) {
+            Plan plan = new Plan(
+                    seed,
+                    nodes,
+                    EtcdModel.Version.V3_5,
+                    Mode.PERIODIC,
+                    JoinAs.AUTO,
+                    true,
+                    false,
+                    false,
+                    true,
+                    true,
+                    false,
+                    List.of(steps),
+                    180_000);
+            assertEquals(Optional.empty(), Simulation.run(plan, stage, new Coverage()));
+        }
         stage.close();
     }
 

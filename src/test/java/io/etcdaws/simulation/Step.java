@@ -96,6 +96,11 @@ record Step(long at, Kind kind, int who, int amount) {
         READDRESS,
         /** An operator restores a snapshot on the machine; if the amount is odd, even in place of a cluster that serves. */
         RESTORE,
+        /**
+         * All other machines lose their disks, and an operator leaves {@code --force-new-cluster} in the unit of one. This machine
+         * returns with its data after that many seconds.
+         */
+        GIVE_UP,
         /** etcd's database is full for that many seconds, so that etcd gives no lock. */
         FULL_DATABASE
     }

@@ -13,6 +13,7 @@ final class Weather {
     private final VirtualTime time;
     private final RandomGenerator random;
     private long liedAt = Long.MIN_VALUE / 2;
+    private long failedAt = Long.MIN_VALUE / 2;
 
     /** Of a hundred messages to etcd, how many are lost. */
     int lost;
@@ -60,7 +61,13 @@ final class Weather {
     }
 
     boolean awsFails() {
-        return happens(awsFailing);
+        boolean fails = happens(awsFailing);
+        failedAt = fails ? time.now() : failedAt;
+        return fails;
+    }
+
+    boolean awsFailedSince(long moment) {
+        return failedAt >= moment;
     }
 
     /** How long a message to etcd takes, in milliseconds. */
