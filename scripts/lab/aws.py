@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""An AWS on loopback, made for tests: moto's services, instance metadata, and a control API that breaks things.
+"""moto for the tests of the deployment, where it judges IAM policies and serves S3, secrets, metrics and logs.
 
-    aws.py [--host 127.0.0.1] [--port 0] [--imds-host 127.0.0.1] [--imds-port 0] [--tls CERT KEY] [--with-parent]
+Tests of the program itself use the sandbox's AWS (io.etcdaws.sandbox.aws), which SandboxAwsIT compares with this one.
+
+    aws.py [--host 127.0.0.1] [--port 0] [--imds-host 127.0.0.1] [--imds-port 0] [--with-parent]
            [--group NAME [--cidr 127.77.0.0/24] [--desired 3]]
 
 Prints one line of JSON when it is ready, {"aws": URL, "imdsPort": N, "pid": N} (and "group" if one was asked for),
@@ -9,9 +11,9 @@ then runs until SIGTERM, or with --with-parent until its standard input is close
 killed test. Needs Python 3.9 or newer and the moto that scripts/lab/setup provides.
 
 Why not plain moto: it launches and replaces instances when it likes, puts all of them in one zone, lets terminated
-ones keep their address, never waits in a lifecycle hook, never fails, and has no metadata service for each instance.
+ones keep their address, never waits in a lifecycle hook, and has no metadata service for each instance.
 Here a group holds exactly the instances that a test put there, their private addresses are loopback addresses on which a
-real etcd can listen, and what is said of them can be overridden. What moto gets right (parsing, serializing, pages, IAM,
+real etcd can listen. What moto gets right (parsing, serializing, pages, IAM,
 STS, tags, S3 ...) stays moto's.
 
 INSTANCE METADATA listens on the loopback address of every instance, always on the same port, and knows the instance by the
@@ -32,19 +34,9 @@ POST /lab/instances/ID/terminate {"replace": true, "address"}  Terminated, out o
         EC2. With replace, an instance with a new id (and address) comes in its place.
 POST /lab/instances/ID/retire {}  The group ends it, as in a scale-in or an instance refresh: it waits in the hook for
         terminations if there is one, and is terminated at once elsewhere.
-POST /lab/instances/ID  Overrides what is said of an instance; only the keys that are given:
-        "lifecycle": "Terminating:Wait"  in the group; the target lifecycle state in its metadata follows
-        "hidden": true           missing from the answers about groups, still known to EC2
-        "state": "terminated"    in EC2, while the group still lists it
-        "spot": {...} | null, "rebalance": {...} | null  in its metadata
-POST /lab/faults {"action": NAME or "*", "times": N (default: until cleared), and what happens: "code" (with "status"),
-        "hang", "garbage": true (200 and a cut body), "empty": true (an empty set)}  The first that fits applies.
-DELETE /lab/faults
-GET, DELETE /lab/calls  [{"service", "action", "status" (0: no answer), "caller": ID of an instance}], the last 10,000
-GET  /lab/heartbeats  [{"group", "hook", "instance"}]: the lifecycle heartbeats that were accepted
-POST /lab/imds {"address": IP or "*", "mode"}  "ok", "v1-only" (404 to tokens), "down" (connection reset), "hang" or
-        "forbidden". The latest that fits applies.
-GET, DELETE /lab/imds  [{"address", "method", "path", "status"}]: the requests for metadata
+POST /lab/instances/ID {"lifecycle"}  Sets its lifecycle state; the target lifecycle state in its metadata follows.
+POST /lab/outage {"down": true}  Whether all calls fail with status 503.
+GET  /lab/calls  [{"service", "action", "status", "caller": ID of an instance}], the last 10,000
 POST /lab/reset  Forgets everything.
 
 LIFECYCLE HOOKS hold up what the lab launches (Pending:Wait) and retires
@@ -64,11 +56,8 @@ import json
 import os
 import re
 import secrets
-import select
 import signal
 import socket
-import ssl
-import struct
 import sys
 import threading
 import time
@@ -137,12 +126,9 @@ class Node:
     """What the lab knows of an instance beyond moto's model of it."""
 
     instance: Any
-    address: str  # its own, where its metadata listens, whatever EC2 is made to say
+    address: str  # its own, where its metadata listens
     group: str
-    hidden: bool = False
     target: str = "InService"
-    spot: dict[str, str] | None = None
-    rebalance: dict[str, str] | None = None
     credentials: Any = None
 
     @property
@@ -197,11 +183,8 @@ class Lab:
     def clear(self) -> None:
         self.groups: dict[str, Group] = {}
         self.nodes: dict[str, Node] = {}
-        self.faults: list[dict[str, Any]] = []
+        self.down = False
         self.calls: collections.deque[dict[str, Any]] = collections.deque(maxlen=MAX_CALLS)
-        self.heartbeats: list[dict[str, str]] = []
-        self.metadata_modes: list[dict[str, str]] = []
-        self.metadata_calls: collections.deque[dict[str, Any]] = collections.deque(maxlen=MAX_CALLS)
         self.tokens: dict[str, tuple[str, float]] = {}  # to whom, until when
 
     @property
@@ -338,16 +321,10 @@ class Lab:
         return wanted
 
     def change_node(self, node: Node, changes: dict[str, Any]) -> dict[str, Any]:
-        expect(changes, "lifecycle", "hidden", "state", "spot", "rebalance")
+        expect(changes, "lifecycle")
         state = self.membership(node)
-        for key, value in changes.items():
-            if key == "lifecycle":
-                state.lifecycle_state = value
-                node.target = "Terminated" if value.startswith("Terminat") else "InService"
-            elif key == "state":
-                node.instance._state.name, node.instance._state.code, node.instance.nics = "terminated", 48, {}
-            else:
-                setattr(node, key, value)
+        state.lifecycle_state = changes["lifecycle"]
+        node.target = "Terminated" if state.lifecycle_state.startswith("Terminat") else "InService"
         return self.describe_node(node, state)
 
     def terminate(self, node: Node, spec: dict[str, Any]) -> dict[str, Any]:
@@ -386,9 +363,6 @@ class Lab:
                 if state.instance is node.instance:
                     return state
         return None
-
-    def is_hidden(self, instance_id: str) -> bool:
-        return instance_id in self.nodes and self.nodes[instance_id].hidden
 
     def settle(self) -> None:
         """Lets the metadata service of an instance come and go with it."""
@@ -435,36 +409,6 @@ class Lab:
         text = f"User: arn:aws:{user} is not authorized to perform: {action} because no identity-based policy allows it"
         return f"You are not authorized to perform this operation. {text}" if call.style == "ec2" else text
 
-    # --- Faults --------------------------------------------------------------------------------------------------
-
-    def add_fault(self, fault: dict[str, Any]) -> dict[str, Any]:
-        effects = ("code", "hang", "garbage", "empty")
-        expect(fault, "action", "times", "status", *effects)
-        if "action" not in fault or not any(effect in fault for effect in effects):
-            raise LabError(f"a fault needs an action and one of {', '.join(effects)}")
-        self.faults.append(dict(fault))
-        return fault
-
-    def take_fault(self, call: Call) -> dict[str, Any]:
-        for fault in self.faults:
-            if fault["action"] not in ("*", call.action) or fault.get("times", 1) <= 0:
-                continue
-            if "times" in fault:
-                fault["times"] -= 1
-            return fault
-        return {}
-
-    def set_metadata_mode(self, spec: dict[str, str]) -> dict[str, str]:
-        expect(spec, "address", "mode")
-        if spec.get("mode") not in MetadataHandler.MODES:
-            raise LabError(f"the mode must be one of {', '.join(MetadataHandler.MODES)}")
-        self.metadata_modes.append(spec)
-        return spec
-
-    def metadata_mode(self, address: str) -> str:
-        fitting = (spec["mode"] for spec in reversed(self.metadata_modes) if spec["address"] in ("*", address))
-        return next(fitting, "ok")
-
     # --- The control API -----------------------------------------------------------------------------------------
 
     def control(self, method: str, path: str, body: dict[str, Any]) -> Any:
@@ -478,14 +422,8 @@ class Lab:
             "POST instances NAME": lambda: self.change_node(self.node(name), body),
             "POST instances NAME terminate": lambda: self.terminate(self.node(name), body),
             "POST instances NAME retire": lambda: self.retire(self.node(name)),
-            "POST faults": lambda: self.add_fault(body),
-            "DELETE faults": self.faults.clear,
+            "POST outage": lambda: setattr(self, "down", body["down"]),
             "GET calls": lambda: list(self.calls),
-            "DELETE calls": self.calls.clear,
-            "GET heartbeats": lambda: self.heartbeats,
-            "POST imds": lambda: self.set_metadata_mode(body),
-            "GET imds": lambda: list(self.metadata_calls),
-            "DELETE imds": self.metadata_calls.clear,
             "POST reset": self.reset,
         }
         route = " ".join([method, kind, *(["NAME"] if rest else []), *rest[1:]])
@@ -529,9 +467,7 @@ def amend_moto(lab: Lab) -> None:
 
     group_type.set_desired_capacity = set_desired_capacity
     group_type.replace_autoscaling_group_instances = lambda *_: None
-    group_type.instances = property(
-        lambda self: [state for state in self.instance_states if not lab.is_hidden(state.instance_id)]
-    )
+    group_type.instances = property(lambda self: list(self.instance_states))
     group_type.created_time = property(lambda self: self._created, set_created)
     instance_type.terminate = terminate
     private = property(lambda self: self.nics[0].private_ip_address if self.nics else None)
@@ -543,7 +479,7 @@ def amend_moto(lab: Lab) -> None:
 
     def describe_auto_scaling_instances(self: Any) -> ActionResult:
         states = self.autoscaling_backend.describe_auto_scaling_instances(self._get_param("InstanceIds", []))
-        told = [copy.copy(state) for state in states if not lab.is_hidden(state.instance_id)]
+        told = [copy.copy(state) for state in states]
         for state in told:
             state.health_status = state.health_status.upper()  # so in this call, "Healthy" in the other
         return ActionResult({"AutoScalingInstances": told})
@@ -576,9 +512,7 @@ def amend_moto(lab: Lab) -> None:
         return EmptyResult()
 
     def record_lifecycle_action_heartbeat(self: Any) -> ActionResult:
-        group, hook = self._get_param("AutoScalingGroupName"), self._get_param("LifecycleHookName")
-        instance = waiting_instance(self).instance_id
-        lab.heartbeats.append({"group": group, "hook": hook, "instance": instance})
+        waiting_instance(self)
         return EmptyResult()
 
     moto_utils.filter_dict_attribute_mapping["network-interface.addresses.private-ip-address"] = "private_ip"
@@ -596,15 +530,8 @@ def amend_moto(lab: Lab) -> None:
 class Listener:
     """A threaded HTTP server on one address. Closing it also ends its connections, which a gone host would not keep."""
 
-    def __init__(
-        self,
-        lab: Lab,
-        address: str,
-        port: int,
-        handler: Callable[..., Any],
-        tls: ssl.SSLContext | None = None,
-    ):
-        self.lab, self.handler, self.tls = lab, handler, tls
+    def __init__(self, lab: Lab, address: str, port: int, handler: Callable[..., Any]):
+        self.lab, self.handler = lab, handler
         self.socket = socket.create_server((address, port))
         self.port: int = self.socket.getsockname()[1]
         self.connections: set[socket.socket] = set()
@@ -620,12 +547,10 @@ class Listener:
 
     def serve(self, connection: socket.socket, peer: Any) -> None:
         try:
-            if self.tls:
-                connection = self.tls.wrap_socket(connection, server_side=True)
             self.connections.add(connection)
             self.handler(connection, peer, self)
         except OSError:
-            pass  # the client went away, or does not trust the certificate
+            pass  # the client went away
         finally:
             self.connections.discard(connection)
             connection.close()
@@ -689,17 +614,6 @@ class Handler(BaseHTTPRequestHandler):
         if self.command != "HEAD":
             self.wfile.write(body)
 
-    def reset(self) -> None:
-        """Ends the connection with a TCP reset."""
-        self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-        self.close_connection = True
-
-    def hang(self, over: Callable[[], bool]) -> None:
-        """Answers nothing for as long as the client waits, or until it is over."""
-        while not over() and not select.select([self.connection], [], [], 0.1)[0]:
-            pass
-        self.reset()
-
 
 class AwsHandler(Handler):
     """AWS's endpoint for all services, and the control API."""
@@ -732,25 +646,14 @@ class AwsHandler(Handler):
     def aws(self, body: bytes) -> None:
         call = Call.of(self.command, self.path, self.headers, body)
         with self.lab.lock:
-            fault = self.lab.take_fault(call)
             entry = {"service": call.service, "action": call.action, "status": 0, "caller": self.lab.caller(call)}
             self.lab.calls.append(entry)
-        if fault.get("hang"):
-            self.hang(lambda: not any(known is fault for known in self.lab.faults))
-        else:
-            status, headers, answer = self.answer(call, fault, body)
-            entry["status"] = status
-            self.reply(status, headers, answer)
+        entry["status"], headers, answer = self.answer(call, body)
+        self.reply(entry["status"], headers, answer)
 
-    def answer(self, call: Call, fault: dict[str, Any], body: bytes) -> Answer:
-        if "code" in fault:
-            code = fault["code"]
-            message = self.lab.denial(call) if code == self.denial_code(call) else code
-            return self.error(call, code, message, fault.get("status"))
-        if fault.get("garbage"):
-            return 200, {"Content-Type": "text/xml"}, f"<{call.action}Response><{call.action}Res".encode()
-        if fault.get("empty"):
-            return self.empty(call)
+    def answer(self, call: Call, body: bytes) -> Answer:
+        if self.lab.down:
+            return self.error(call, "ServiceUnavailable", "", 503)
         try:
             status, headers, answer = self.ask_moto(body)
         except Refused as error:
@@ -791,22 +694,10 @@ class AwsHandler(Handler):
         kind = "application/x-amz-json-1.1" if call.style == "json" else "text/xml"
         return status, {"Content-Type": kind, "x-amzn-RequestId": request}, answer.encode()
 
-    def empty(self, call: Call) -> Answer:
-        """Success, and nothing found."""
-        request = str(uuid.uuid4())
-        if call.style == "ec2":
-            content = f"<requestId>{request}</requestId><reservationSet/>"
-        else:
-            content = f"<{call.action}Result><{call.action.removeprefix('Describe')}/></{call.action}Result>"
-            content += f"<ResponseMetadata><RequestId>{request}</RequestId></ResponseMetadata>"
-        answer = f"<{call.action}Response>{content}</{call.action}Response>"
-        return 200, {"Content-Type": "text/xml", "x-amzn-RequestId": request}, answer.encode()
-
 
 class MetadataHandler(Handler):
     """The instance metadata service of the instance that has the address of this end of the connection."""
 
-    MODES = ("ok", "v1-only", "down", "hang", "forbidden")
     TTL_HEADER = "X-aws-ec2-metadata-token-ttl-seconds"
 
     def version_string(self) -> str:
@@ -817,40 +708,26 @@ class MetadataHandler(Handler):
         if address == self.lab.imds_host:
             address = self.client_address[0]
         with self.lab.lock:
-            entry = {"address": address, "method": self.command, "path": path, "status": 0}
-            self.lab.metadata_calls.append(entry)
-            mode = self.lab.metadata_mode(address)
-        if mode == "down":
-            return self.reset()
-        if mode == "hang":
-            return self.hang(lambda: self.lab.metadata_mode(address) != "hang")
-        with self.lab.lock:
-            status, headers, answer = self.answer(address, path, mode)
-        entry["status"] = status
+            status, headers, answer = self.answer(address, path)
         self.reply(status, {"Content-Type": "text/plain", **headers}, answer.encode())
 
-    def answer(self, address: str, path: str, mode: str) -> tuple[int, dict[str, str], str]:
+    def answer(self, address: str, path: str) -> tuple[int, dict[str, str], str]:
         nodes = [node for node in self.lab.nodes.values() if node.address == address and node.alive]
         if not nodes:
             return 404, {}, f"no instance has the address {address}"
         node = nodes[-1]  # a dead one may keep its metadata, but the living comes later
-        if mode == "forbidden":
-            return 403, {}, "403 - Forbidden"
         if path == "/latest/api/token":
-            return self.token(address, mode)
+            return self.token(address)
         if self.command != "GET":
             return 405, {}, "405 - Method Not Allowed"
         token = self.headers.get("X-aws-ec2-metadata-token")
-        if token is not None or mode != "v1-only":
-            owner, expiry = self.lab.tokens.get(token or "", ("", 0.0))
-            if owner != address or expiry < time.monotonic():
-                return 401, {}, "401 - Unauthorized"
+        owner, expiry = self.lab.tokens.get(token or "", ("", 0.0))
+        if owner != address or expiry < time.monotonic():
+            return 401, {}, "401 - Unauthorized"
         found = self.texts(node).get(path)
         return (404, {}, "404 - Not Found") if found is None else (200, {}, found)
 
-    def token(self, address: str, mode: str) -> tuple[int, dict[str, str], str]:
-        if mode == "v1-only":
-            return 404, {}, "404 - Not Found"
+    def token(self, address: str) -> tuple[int, dict[str, str], str]:
         if self.command != "PUT":
             return 405, {}, "405 - Method Not Allowed"
         ttl = self.headers.get(self.TTL_HEADER, "")
@@ -893,10 +770,6 @@ class MetadataHandler(Handler):
             "placement/region": REGION,
             "services/domain": "amazonaws.com",
         }
-        if node.spot:
-            metadata["spot/instance-action"] = json.dumps(node.spot)
-        if node.rebalance:
-            metadata["events/recommendations/rebalance"] = json.dumps(node.rebalance)
         document = {"/latest/dynamic/instance-identity/document": json.dumps(identity, indent=2)}
         return document | {f"/latest/meta-data/{path}": text for path, text in metadata.items()}
 
@@ -909,7 +782,6 @@ def main() -> None:
     parser.add_argument("--port", type=int, default=0, help="port of AWS's endpoint (any that is free)")
     parser.add_argument("--imds-host", default="127.0.0.1", help="where instances are known by the address that asks")
     parser.add_argument("--imds-port", type=int, default=0, help="port of the instances' metadata (any that is free)")
-    parser.add_argument("--tls", nargs=2, metavar=("CERT", "KEY"), help="serve AWS's endpoint with HTTPS")
     parser.add_argument("--with-parent", action="store_true", help="stop when standard input is closed")
     parser.add_argument("--group", help="create this auto scaling group at once")
     parser.add_argument("--cidr", default="127.77.0.0/24", help="its network (127.77.0.0/24)")
@@ -919,16 +791,11 @@ def main() -> None:
     stopped = threading.Event()
     for signal_number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(signal_number, lambda *_: stopped.set())
-    tls = None
-    if options.tls:
-        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        tls.load_cert_chain(*options.tls)
     lab = Lab()
     amend_moto(lab)
     lab.listen_for_metadata(options.imds_host, options.imds_port)
-    endpoint = Listener(lab, options.host, options.port, AwsHandler, tls)
-    scheme = "https" if tls else "http"
-    ready = {"aws": f"{scheme}://{options.host}:{endpoint.port}", "imdsPort": lab.imds_port, "pid": os.getpid()}
+    endpoint = Listener(lab, options.host, options.port, AwsHandler)
+    ready = {"aws": f"http://{options.host}:{endpoint.port}", "imdsPort": lab.imds_port, "pid": os.getpid()}
     if options.group:
         with lab.lock:
             ready["group"] = lab.create_group({"name": options.group, "cidr": options.cidr, "desired": options.desired})
@@ -943,7 +810,7 @@ def main() -> None:
 
         threading.Thread(target=wait_for_parent, daemon=True).start()
     stopped.wait()
-    os._exit(0)  # at once: nothing is worth saving, and requests may be hanging
+    os._exit(0)  # at once: nothing is worth saving
 
 
 if __name__ == "__main__":

@@ -12,7 +12,6 @@ import random
 import re
 import shutil
 import signal
-import ssl
 import statistics
 import subprocess
 import sys
@@ -20,6 +19,7 @@ import tempfile
 import threading
 import time
 import urllib.request
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass
@@ -85,12 +85,7 @@ class Lab:
     def __init__(self, work: Path, network: int, stack: ExitStack) -> None:
         self.work, self.network, self.stack = work, network, stack
         self.certify()
-        arguments = [sys.executable, ROOT / "scripts/lab/aws.py", "--tls", work / "aws.pem", work / "aws.key"]
-        aws = self.start([*map(str, arguments)], stdout=subprocess.PIPE)
-        assert aws.stdout
-        ready = json.loads(aws.stdout.readline())
-        self.url, self.imds_port = ready["aws"], ready["imdsPort"]
-        self.context = ssl.create_default_context(cafile=str(work / "aws.pem"))
+        self.url = ""
 
     def certify(self) -> None:
         """A certificate for the emulated AWS, that the AWS CLI is told of, and that is one more in a copy of Java's own."""
@@ -99,6 +94,8 @@ class Lab:
              "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", self.work / "aws.key", "-out", self.work / "aws.pem"],
             check=True, capture_output=True,
         )  # fmt: skip
+        export = "openssl pkcs12 -export -in aws.pem -inkey aws.key -out aws.p12 -passout pass:benchmark"
+        subprocess.run(export.split(), cwd=self.work, check=True)
         # As many as the AWS CLI reads when it speaks to AWS.
         (self.work / "bundle.pem").write_text(Path(botocore.__file__).with_name("cacert.pem").read_text() + (self.work / "aws.pem").read_text())
 
@@ -121,16 +118,13 @@ class Lab:
         self.stack.callback(process.kill)
         return process
 
-    def post(self, path: str, body: dict[str, Any]) -> Any:
-        request = urllib.request.Request(self.url + path, json.dumps(body).encode(), {"Content-Type": "application/json"})
-        with urllib.request.urlopen(request, context=self.context) as answer:
-            return json.load(answer)
-
     def group(self, size: int) -> list[dict[str, str]]:
-        """The instances of a new group, the only one, by their order in the peers file."""
-        self.post("/lab/reset", {})
-        made = self.post("/lab/groups", {"name": "benchmark", "cidr": f"127.{self.network}.8.0/22", "desired": size})
-        return sorted(made["instances"], key=lambda instance: instance["id"])
+        """The instances of a new group in a new AWS, by their order in the peers file."""
+        java = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{JAR}:{ROOT}/target/test-classes", "io.etcdaws.sandbox.aws.BenchmarkAws"]
+        said = self.start([*java, f"{self.work}/aws.p12", f"127.{self.network}.8", str(size)], stdout=subprocess.PIPE, text=True).stdout
+        self.url = said.readline().strip()
+        keys = ("id", "address", "metadata")
+        return [dict(zip(keys, said.readline().split()), data=tempfile.mkdtemp(dir=self.work)) for _ in range(size)]
 
     def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
         """A cluster of these, once all serve."""
@@ -139,7 +133,7 @@ class Lab:
         for each in instances:
             client, peer = (f"http://{each['address']}:{port}" for port in PORTS.split(","))
             started.append(self.start([
-                f"{os.environ['ETCD_36']}/bin/etcd", "--name", each["id"], "--data-dir", f"{self.work}/data/{each['id']}",
+                f"{os.environ['ETCD_36']}/bin/etcd", "--name", each["id"], "--data-dir", each["data"],
                 "--initial-cluster", ",".join(urls), "--listen-client-urls", client, "--advertise-client-urls", client,
                 "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--quota-backend-bytes", str(8 << 30),
             ]))  # fmt: skip
@@ -164,7 +158,7 @@ class Lab:
         return url
 
     def environment(self, node: dict[str, str], java: str, **more: str) -> dict[str, str]:
-        metadata = f"http://{node['address']}:{self.imds_port}"
+        metadata = node["metadata"]
         peers_file = self.work / "etcd-peers"
         return {
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "HOME": str(self.work),
@@ -176,6 +170,10 @@ class Lab:
             "JVM_ARCHIVE": str(self.archive(java)), "JVM_OPTIONS": self.trust(java), **more,
         }  # fmt: skip
 
+    def forget_last_start(self) -> None:
+        for file in self.work.glob("etcd-peers*"):
+            file.unlink()
+
     def archive(self, java: str) -> Path:
         """The class archive of this Java, made at the first question."""
         path = self.work / f"archive-{Path(java).name}"
@@ -185,11 +183,11 @@ class Lab:
         return path
 
     @contextmanager
-    def program(self, node: dict[str, str], java: str, **more: str) -> Iterator[Program]:
+    def program(self, node: dict[str, str], java: str, launcher: Path = LAUNCHER, **more: str) -> Iterator[Program]:
         address = f"{node['address']}:2378"
         environment = self.environment(node, java, ETCD_AWS_MANAGEMENT_ADDRESS=address, **more)
         with open(self.work / "program.log", "wb") as log:
-            process = subprocess.Popen([LAUNCHER], env=environment, stdout=log, stderr=log)
+            process = subprocess.Popen([launcher], env=environment, stdout=log, stderr=log)
         try:
             yield Program(process, f"http://{address}/metrics")
         finally:
@@ -269,12 +267,13 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "reference": ([str(ROOT / "scripts/lab/curl-reference")], lab.environment(instances[0], java17)),
         "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
         "launcher 17": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java17)),
+        "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
         "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", str(JAR), "--once"], plain),
     }
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     for _ in range(options.repetitions + 1):
         for kind, (command, environment) in kinds.items():
-            (lab.work / "etcd-peers").unlink(missing_ok=True)
+            lab.forget_last_start()
             runs[kind].append(measure(command, environment))
     for each in runs.values():
         del each[0]  # the first of each reads its files from the disk
@@ -292,6 +291,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         row("one-shot, launcher, JDK 17, wall time", 0.40, "launcher 17", walls),
         row("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
         row("one-shot, launcher, JDK 25, CPU time", 0.30, "launcher 25", cpus),
+        Row("one-shot with own data, launcher, JDK 25", 0.5, median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
 
@@ -345,6 +345,43 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
             Row(f"CPU time of a converged round, 5 peers, JDK {name}", 15, 1000 * used / (number - warm), "ms", "after 200 rounds"),
         ]
     return rows
+
+
+def launchers_without(lab: Lab, *lists: str) -> dict[str, Path]:
+    """The launcher as it is, and a copy without each option in these of its lists."""
+    text = LAUNCHER.read_text()
+    launchers = {"": LAUNCHER}
+    for name in lists:
+        (whole,) = re.findall(rf"^{name}=\((.*?)\)$", text, re.M | re.S)
+        for option in (line.split("#")[0].strip() for line in whole.strip().splitlines()):
+            launchers[option] = lab.work / f"{name}-{len(launchers)}"
+            launchers[option].write_text(text.replace(whole, whole.replace(option, "")))
+            launchers[option].chmod(0o755)
+    return launchers
+
+
+def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
+    """What each of the launcher's options saves. An option stays if it saves 5 % in one of its rows."""
+    instances = lab.group(3)
+    lab.etcds(instances)
+    costs: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
+    quick = {"ETCD_AWS_RECONCILE_INTERVAL": "30ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
+    for name, java in zip(("17", "25"), javas()):
+        for option, launcher in list(launchers_without(lab, "common", "once").items()) * options.repetitions:
+            lab.forget_last_start()
+            run = measure([str(launcher), "--once"], lab.environment(instances[0], java))
+            costs[f"CPU time of a one-shot, JDK {name}"][option].append(run.cpu)
+        for option, launcher in launchers_without(lab, "common", "periodic").items():
+            with lab.program(instances[0], java, launcher, **quick) as program:
+                rounds, _ = program.await_rounds(200, 600, 1)
+                costs[f"memory of periodic mode, JDK {name}"][option].append(program.resident())
+                costs[f"CPU time of periodic mode, JDK {name}"][option].append(program.cpu() / rounds)
+    return [
+        Row(f"{what}, {option}", 0.95, median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
+        for what, by_option in costs.items()
+        for option, values in by_option.items()
+        if option
+    ]
 
 
 def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -575,7 +612,7 @@ class Writer:
 
 ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "once": once, "probe": probe, "memory": memory, "jar": jar, "decide": decide, "wait": wait,
-    "snapshot": snapshot, "defragment": defragment, "page": page,
+    "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
 }  # fmt: skip
 
 

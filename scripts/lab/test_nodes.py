@@ -529,10 +529,11 @@ class PeriodicTest(SecureNodes):
 
     def test_3_aRebootedMachineComesBackAsTheSameMemberAlsoIfAwsDoesNotAnswer(self) -> None:
         before = self.members(self.nodes[0])
-        self.cloud.control("POST", "faults", {"action": "*", "code": "ServiceUnavailable", "status": 503})
+        self.cloud.control("POST", "outage", {"down": True})
+        self.assertIn("ServiceUnavailable", self.cloud.aws_cli("AWS_MAX_ATTEMPTS=1 aws ec2 describe-instances 2>&1 || true"))
         self.nodes[1].reboot()
         self.await_healthy(*self.nodes)
-        self.cloud.control("DELETE", "faults")
+        self.cloud.control("POST", "outage", {"down": False})
         self.assertEqual(before, self.members(self.nodes[0]))
 
     def test_4_aCopiedDiskDoesNotStartAndWithoutTheCopyTheMachineIsGivenANewPlace(self) -> None:

@@ -4,16 +4,9 @@ import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
+import java.time.InstantSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
@@ -28,37 +21,18 @@ final class StandIn {
     private static final String HEADER = "\"header\":{\"cluster_id\":\"1\",\"member_id\":\"1\"}";
 
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "stand-in");
-    private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
-    private final Cloud cloud = new Cloud("group", "127.0.0", 1, now::get);
+    private final Cloud cloud = new Cloud("group", "127.0.0", 1, InstantSource.system());
+    private final CloudInstance instance = cloud.add();
     private final EmulatedAws aws = EmulatedAws.of(system, cloud);
-
-    /** Launches the instance. */
-    StandIn() {
-        cloud.advance();
-        now.set(now.get().plus(Duration.ofMinutes(1)));
-        cloud.advance();
-    }
-
-    private CloudInstance instance() {
-        return cloud.instances().get(0);
-    }
 
     /** Serves the AWS APIs over TLS, and returns the port. */
     int serveApis(Path store, String password) throws IOException, GeneralSecurityException {
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream input = Files.newInputStream(store)) {
-            keys.load(input, password.toCharArray());
-        }
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(keys, password.toCharArray());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(factory.getKeyManagers(), null, null);
-        return aws.serveApis(LOCALHOST, context).toCompletableFuture().join();
+        return aws.serveApis(LOCALHOST, store, password).toCompletableFuture().join();
     }
 
     /** Returns the URL. */
     String serveMetadata() {
-        return aws.serveMetadata(instance()).toCompletableFuture().join();
+        return aws.serveMetadata(instance).toCompletableFuture().join();
     }
 
     /** Returns the port. */
@@ -74,7 +48,7 @@ final class StandIn {
 
     private HttpResponse etcd(HttpRequest request) {
         request.discardEntityBytes(system);
-        String urls = "\"name\":\"" + instance().id() + "\",\"peerURLs\":[\"http://127.0.0.1:2380\"],"
+        String urls = "\"name\":\"" + instance.id() + "\",\"peerURLs\":[\"http://127.0.0.1:2380\"],"
                 + "\"clientURLs\":[\"http://127.0.0.1:2379\"]";
         String answer = switch (request.getUri().path()) {
             case "/version" -> "{\"etcdserver\":\"3.5.0\",\"etcdcluster\":\"3.5.0\"}";

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
+import io.etcdaws.sandbox.aws.Outage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,9 +18,8 @@ import org.junit.jupiter.api.Test;
 class FailureIT extends WholeProgramTest {
     @Test
     void aPartOfTheGroupDoesNotFormAClusterOfItsOwn() {
-        LabGroup three = groupOf(3);
-        three.node(1).pretend(Map.of("hidden", true));
-        three.node(2).pretend(Map.of("hidden", true));
+        LabGroup three = groupOf(1);
+        three.cloud().setDesired(3);
 
         assertEnds(6, "1 of 3 instances", three.node(0).run("--once", "--timeout", "15s"));
         assertFalse(Files.exists(three.node(0).peersFile()));
@@ -29,11 +28,11 @@ class FailureIT extends WholeProgramTest {
     @Test
     void aRunEndsThoughTheMetadataOrAwsNeverAnswer() {
         LabGroup one = groupOf(1);
-        one.aws().setMetadata("*", "hang");
+        one.aws().failMetadata(instance -> Outage.NO_ANSWER);
         assertEnds(3, "metadata", one.node(0).run("--once", "--timeout", "20s"));
 
-        one.aws().setMetadata("*", "ok");
-        one.aws().post("/lab/faults", Map.of("action", "*", "hang", true));
+        one.aws().failMetadata(instance -> Outage.NONE);
+        one.aws().failApis(action -> Outage.NO_ANSWER);
 
         Result result = one.node(0).run("--once", "--timeout", "5s");
 

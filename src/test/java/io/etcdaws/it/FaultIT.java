@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.it.Faults.Fault;
 import io.etcdaws.it.Faults.Lasts;
 import io.etcdaws.it.Recorder.Transition;
+import io.etcdaws.sandbox.aws.Outage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -69,15 +70,16 @@ class FaultIT extends SharedGroupTest {
     void aLostMachineIsReplacedWhileAwsThrottlesAndTheOthersHaveNoMetadata() {
         LiveGroup live = live();
         LabNode lost = live.leader();
-        live.running().forEach(node -> live.aws().setMetadata(node.address(), "down"));
-        live.aws()
-                .post("/lab/faults", Map.of("action", "*", "code", "RequestLimitExceeded", "status", 503, "times", 40));
+        List<String> old = live.running().stream().map(LabNode::id).toList();
+        AtomicInteger calls = new AtomicInteger();
+        live.aws().failMetadata(instance -> old.contains(instance) ? Outage.SERVER_ERROR : Outage.NONE);
+        live.aws().failApis(action -> calls.incrementAndGet() <= 40 ? Outage.THROTTLED : Outage.NONE);
 
         live.replace(lost);
 
         live.awaitConverged();
-        live.aws().delete("/lab/faults");
-        live.aws().setMetadata("*", "ok");
+        live.aws().failApis(action -> Outage.NONE);
+        live.aws().failMetadata(instance -> Outage.NONE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.etcdaws.it;
 
 import io.etcdaws.it.Firewall.Cut;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.sandbox.aws.Outage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -22,8 +24,8 @@ final class Faults {
         FOR_GOOD(Duration.ofSeconds(2)),
         /** It passes, and the members stay. */
         BRIEFLY(Duration.ofSeconds(3)),
-        /** The same, but members may seem to be gone. */
-        LONG(SharedGroupTest.LONG);
+        /** The same, but for longer than any proof that a member is gone. */
+        LONG(Duration.ofSeconds(9));
 
         private final Duration time;
 
@@ -188,15 +190,16 @@ final class Faults {
                 lost.forEach(SupervisedNode::powerOff);
                 passes("", () -> lost.forEach(SupervisedNode::boot));
             }
-            case AWS_THROTTLES -> breakAws(Map.of("action", "*", "code", "Throttling", "status", 400));
-            case AWS_FAILS -> breakAws(Map.of("action", "*", "code", "InternalFailure", "status", 500));
-            case AWS_HANGS -> breakAws(Map.of("action", "*", "hang", true));
-            case AWS_SENDS_GARBAGE -> breakAws(Map.of("action", "*", "garbage", true));
-            case AWS_KNOWS_NOTHING -> breakAws(Map.of("action", "*", "empty", true));
-            case EC2_KNOWS_NO_INSTANCE -> breakAws(Map.of("action", "DescribeInstances", "empty", true));
+            case AWS_THROTTLES -> breakAws(action -> Outage.THROTTLED);
+            case AWS_FAILS -> breakAws(action -> Outage.SERVER_ERROR);
+            case AWS_HANGS -> breakAws(action -> Outage.NO_ANSWER);
+            case AWS_SENDS_GARBAGE -> breakAws(action -> Outage.GARBAGE);
+            case AWS_KNOWS_NOTHING -> breakAws(action -> Outage.EMPTY);
+            case EC2_KNOWS_NO_INSTANCE ->
+                breakAws(action -> action.equals("DescribeInstances") ? Outage.EMPTY : Outage.NONE);
             case METADATA_GONE -> {
-                live.aws().setMetadata("*", "down");
-                passes("", () -> live.aws().setMetadata("*", "ok"));
+                live.aws().failMetadata(instance -> Outage.SERVER_ERROR);
+                passes("", () -> live.aws().failMetadata(instance -> Outage.NONE));
             }
         }
     }
@@ -214,7 +217,7 @@ final class Faults {
 
     private void resize(int capacity) {
         desired = capacity;
-        live.group().set("desired", capacity);
+        live.group().cloud().setDesired(capacity);
     }
 
     private void cutOff(LabNode node, Cut cut) {
@@ -222,9 +225,9 @@ final class Faults {
         passes(node.id(), () -> Firewall.heal(node));
     }
 
-    private void breakAws(Map<String, Object> fault) {
-        live.aws().post("/lab/faults", fault);
-        passes("", () -> live.aws().delete("/lab/faults"));
+    private void breakAws(Function<String, Outage> byAction) {
+        live.aws().failApis(byAction);
+        passes("", () -> live.aws().failApis(action -> Outage.NONE));
     }
 
     private void passes(String node, Runnable heal) {
@@ -236,9 +239,8 @@ final class Faults {
     private void settle() {
         long now = System.nanoTime();
         heal(passing.stream().filter(one -> one.untilNanos() <= now).toList());
-        List<LabNode> gone =
-                leaving.stream().filter(node -> live.lifecycle(node).isEmpty()).toList();
-        gone.forEach(live::lose);
+        List<LabNode> gone = leaving.stream().filter(live::isReleased).toList();
+        gone.forEach(live::terminate);
         leaving.removeAll(gone);
     }
 

@@ -8,14 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are terminated while the cluster needs their data. */
 class HandOverIT extends WholeProgramTest {
     /** Somebody has set the cluster up by hand, before this program came. */
-    @Test
-    void theOnlyNodeLosesPowerWhileItIsReplacedAndServesAgainUntilItsReplacementVotes() throws IOException {
-        LabGroup group = groupOf(1, Etcd.V3_4);
+    @ParameterizedTest
+    @EnumSource
+    void theOnlyNodeLosesPowerWhileItIsReplacedAndServesAgainUntilItsReplacementVotes(Etcd version) throws IOException {
+        LabGroup group = groupOf(1, version);
         LabNode old = group.node(0);
         String url = "http://etcd-1.example:2380";
         Path hosts = Files.writeString(directory.resolve("hosts"), old.address() + " etcd-1.example\n");
@@ -38,15 +41,17 @@ class HandOverIT extends WholeProgramTest {
         LabGroup.awaitHealthy(List.of(old));
         assertEquals("Terminating:Wait", live.lifecycle(old));
 
-        live.join();
+        LabNode fresh = live.join();
         live.awaitGone(old);
+        LabGroup.awaitMembers(List.of(fresh));
         live.verify();
     }
 
-    @Test
-    void threeNodesThatLosePowerWhileTheyAreTerminatedServeAgain() {
-        LiveGroup live = new LiveGroup(groupOf(3, Etcd.V3_6)).formed();
-        List<LabNode> old = live.running();
+    @ParameterizedTest
+    @CsvSource({"3, V3_6", "2, V3_5"})
+    void aQuorumThatLosesPowerWhileItIsTerminatedServesAgain(int nodes, Etcd version) {
+        LiveGroup live = new LiveGroup(groupOf(3, version)).formed();
+        List<LabNode> old = live.running().subList(0, nodes);
         live.holdsUpInstances();
 
         old.forEach(node -> node.machine().powerOff());

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Joining a cluster that serves, or only following it. */
@@ -35,7 +34,7 @@ class JoinIT extends WholeProgramTest {
         assertFalse(Files.exists(fresh.peersFile()));
 
         // A member that serves stays, whatever AWS says.
-        three.node(1).pretend(Map.of("state", "terminated"));
+        three.cloud().lose(three.node(1).id());
         assertEquals(LabGroup.existingClusterFile(fresh, after), fresh.onceSucceeds());
         fresh.startEtcd();
         LabGroup.awaitMembers(after);
@@ -44,7 +43,7 @@ class JoinIT extends WholeProgramTest {
     @Test
     void anEtcdWithoutAnyApiForUsIsNoSignThatThereIsNoCluster() {
         LabGroup group = groupOf(1, Etcd.V3_4, "--enable-grpc-gateway=false").serving();
-        group.set("desired", 2);
+        group.cloud().setDesired(2);
         LabNode joining = group.launch();
 
         assertEnds(7, "enable-grpc-gateway", joining.run("--once", "--timeout", "15s"));
@@ -70,7 +69,7 @@ class JoinIT extends WholeProgramTest {
         LabNode died = group.launch();
         group.node(0).changeMembers("member", "add", "unused", "--peer-urls=" + died.peerUrl());
         died.terminate();
-        group.set("desired", 3);
+        group.cloud().setDesired(3);
         LabNode joining = group.launch().with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "8s");
         List<LabNode> after = List.of(group.node(0), group.node(1), joining);
 
@@ -86,7 +85,7 @@ class JoinIT extends WholeProgramTest {
     @Test
     void aClusterOfOneGrowsWithoutStopping() {
         LabGroup group = groupOf(1).serving();
-        group.set("desired", 3);
+        group.cloud().setDesired(3);
         LabNode second = group.launch();
         LabNode third = group.launch();
 
@@ -106,7 +105,7 @@ class JoinIT extends WholeProgramTest {
         member.etcdctl("user", "add", "root:secret").succeeded();
         member.etcdctl("user", "grant-role", "root", "root").succeeded();
         member.etcdctl("auth", "enable").succeeded();
-        group.set("desired", 2);
+        group.cloud().setDesired(2);
         LabNode joining = group.launch();
 
         assertEnds(9, "user", joining.run("--once", "--timeout", "20s"));
@@ -122,12 +121,10 @@ class JoinIT extends WholeProgramTest {
     @Test
     void aMachineOfAnotherGroupGetsTheAddressesAndRemovesNoDeadMember() {
         LabGroup members = groupOf(3).serving();
-        members.set("tags", Map.of("cluster", "the-one"));
+        members.cloud().tag("cluster", "the-one");
         List<LabNode> before = List.copyOf(members.nodes());
-        LabNode proxy = new LabGroup(1, members.aws(), directory, Etcd.V3_5)
-                .node(0)
-                .with("PROXY_ASG", "the-one")
-                .with("ASG_BY_TAG", "true");
+        LabNode proxy =
+                members.outsider("i-000000fa").with("PROXY_ASG", "the-one").with("ASG_BY_TAG", "true");
         members.node(2).terminate();
 
         assertEquals(LabGroup.existingClusterFile(proxy, before) + "ETCD_PROXY=on\n", proxy.onceSucceeds());

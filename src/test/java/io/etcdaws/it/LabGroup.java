@@ -1,20 +1,27 @@
 package io.etcdaws.it;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.CloudInstance;
+import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assertions;
 
-/** An auto scaling group with its nodes. Every group has a /24 of loopback addresses for itself. */
+/** An auto scaling group with its nodes. Every group has its own emulated AWS and a /24 of loopback addresses. */
 final class LabGroup {
     private static final AtomicInteger NUMBERS = new AtomicInteger(1);
 
@@ -22,13 +29,16 @@ final class LabGroup {
     private static final String NETWORK = "127."
             + (Integer.parseInt(Tools.property("lab.network")) + Integer.parseInt(Tools.property("lab.fork"))) + ".";
 
+    private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
+
     static {
         // A machine that is busy with other tests takes minutes for what is done in seconds.
         Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
     }
 
+    private final Cloud cloud;
     private final EmulatedAws aws;
-    private final String name;
+    private final String apis;
     private final Path directory;
     private final Etcd version;
     private final List<String> etcdFlags;
@@ -39,29 +49,37 @@ final class LabGroup {
         return NETWORK;
     }
 
-    /** A group with as many running instances as desired. */
-    LabGroup(int desired, EmulatedAws aws, Path directory, Etcd version, String... etcdFlags) {
+    /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
+    LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
-        this.aws = aws;
-        this.name = "etcd-" + number;
+        this.cloud = new Cloud("etcd-" + number, NETWORK + number, desired, InstantSource.system());
+        this.aws = EmulatedAws.of(SYSTEM, cloud);
+        this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;
         this.version = version;
         this.etcdFlags = List.of(etcdFlags);
-        JsonElement answer =
-                aws.post("/lab/groups", Map.of("name", name, "cidr", NETWORK + number + ".0/24", "desired", desired));
-        answer.getAsJsonObject().getAsJsonArray("instances").forEach(this::addNode);
+        cloud.setHooks(false);
+        IntStream.range(0, desired).forEach(node -> launch());
     }
 
-    private LabNode addNode(JsonElement instance) {
-        JsonObject json = instance.getAsJsonObject();
-        LabNode node = nodeAt(json.get("address").getAsString(), json.get("id").getAsString());
+    private LabNode addNode(CloudInstance instance) {
+        LabNode node = nodeOf(instance, instance.id());
         nodes.add(node);
         return node;
     }
 
-    /** A machine that is none of the group's instances. */
-    LabNode nodeAt(String address, String id) {
-        return new LabNode(aws, id, address, directory, version, etcdFlags);
+    /** A machine in the group's network that AWS does not list. */
+    LabNode outsider(String name) {
+        String address = node(0).address().replaceFirst("\\d+$", "250");
+        return nodeOf(new CloudInstance(250, address, "us-east-1a", "InService", "running", Instant.now()), name);
+    }
+
+    private LabNode nodeOf(CloudInstance instance, String name) {
+        return new LabNode(cloud, name, instance.address(), directory, version, etcdFlags)
+                .with("AWS_ENDPOINT_URL", apis)
+                .with(
+                        "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                        aws.serveMetadata(instance).toCompletableFuture().join());
     }
 
     /** A program of the etcd release that the nodes run. */
@@ -71,20 +89,19 @@ final class LabGroup {
 
     /** One more instance of the group. */
     LabNode launch() {
-        return addNode(aws.post("/lab/groups/" + name + "/launch", Map.of()));
+        return addNode(cloud.add());
     }
 
     LabNode launchAt(String address) {
-        return addNode(aws.post("/lab/groups/" + name + "/launch", Map.of("address", address)));
+        return addNode(cloud.addAt(address));
     }
 
-    /** Changes what AWS says of the group: its {@code desired} capacity, {@code tags} or {@code hooks}. */
-    void set(String what, Object value) {
-        aws.post("/lab/groups/" + name, Map.of(what, value));
+    Cloud cloud() {
+        return cloud;
     }
 
     String name() {
-        return name;
+        return cloud.group();
     }
 
     EmulatedAws aws() {

@@ -3,6 +3,7 @@ package io.etcdaws.it;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.aws.Cloud;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class LabNode {
     private static final String DECIDE_AND_START =
             "set -e; log=$1 file=$2; shift 2; \"$@\" --once 2>\"$log\"; set -a; . \"$file\"; exec $ETCD";
 
-    private final EmulatedAws aws;
+    private final Cloud cloud;
     private final String id;
     private final String address;
     private final Path directory;
@@ -41,18 +42,14 @@ final class LabNode {
     private int runs;
     private final SupervisedNode machine;
 
-    LabNode(EmulatedAws aws, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
-        this.aws = aws;
+    LabNode(Cloud cloud, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
+        this.cloud = cloud;
         this.id = id;
         this.address = address;
         this.directory = directory.resolve(id);
         this.version = version;
         this.etcdFlags = new ArrayList<>(etcdFlags);
         variables.put("PATH", Path.of(version.binary("etcd")).getParent() + ":/usr/bin:/bin");
-        variables.put("AWS_ENDPOINT_URL", aws.url());
-        variables.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", aws.metadataUrl(address));
-        variables.put("AWS_ACCESS_KEY_ID", "lab");
-        variables.put("AWS_SECRET_ACCESS_KEY", "lab");
         variables.put("ETCD_AWS_PEERS_FILE_PATH", peersFile().toString());
         // A new cluster is formed sooner than by default.
         variables.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");
@@ -102,13 +99,6 @@ final class LabNode {
     /** Tells the program where the data directory is, so that it can know it to be empty. */
     LabNode knowingItsData() {
         return with("ETCD_AWS_ETCD_DATA_DIR", dataDirectory().toString());
-    }
-
-    /** Has the program find its credentials as on an instance: those of the instance's role, which AWS knows it by. */
-    LabNode withItsRole() {
-        variables.remove("AWS_ACCESS_KEY_ID");
-        variables.remove("AWS_SECRET_ACCESS_KEY");
-        return this;
     }
 
     /** Gives the program in its periodic mode these arguments. */
@@ -294,12 +284,7 @@ final class LabNode {
     /** The instance is terminated, and its machine is gone with its etcd. */
     void terminate() {
         close();
-        aws.post("/lab/instances/" + id + "/terminate", Map.of());
-    }
-
-    /** Overrides what AWS says of the instance. */
-    void pretend(Map<String, Object> override) {
-        aws.post("/lab/instances/" + id, override);
+        cloud.remove(id);
     }
 
     void close() {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.it.ProgramLogs.Audited;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class LiveGroup {
 
     private LabNode prepare(LabNode node) {
         SETTINGS.forEach(node::with);
-        node.knowingItsData().withItsRole().with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378");
+        node.knowingItsData().with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378");
         setUp.accept(node);
         return node;
     }
@@ -101,42 +102,40 @@ final class LiveGroup {
 
     /** The instance is terminated without warning. */
     void terminate(LabNode node) {
-        lose(node);
-        node.terminate();
-    }
-
-    /** The node ends, and will not come back: it counts no more. */
-    void lose(LabNode node) {
         recorder.remark("gone: " + node.id());
         running.remove(node);
         mayLeave(node.id());
-        node.close();
+        node.terminate();
         // Its disk is gone, too; many of them would fill this machine's.
         node.wipeData();
     }
 
     /** From now on the group's lifecycle hooks hold up what is launched and what is retired. */
     void holdsUpInstances() {
-        group.set("hooks", Map.of("launch", "etcd-aws-launch", "terminate", "etcd-aws-terminate"));
+        group.cloud().setHooks(true);
     }
 
     /** The group ends an instance, after its hook. */
     void retire(LabNode node) {
         recorder.remark("retired: " + node.id());
         mayLeave(node.id());
-        aws().post("/lab/instances/" + node.id() + "/retire", Map.of());
+        group.cloud().retire(node.id());
     }
 
     /** The lifecycle state of a node's instance; empty if the group does not hold it. */
     String lifecycle(LabNode node) {
-        return aws().lifecycles(group.name()).getOrDefault(node.id(), "");
+        return group.cloud().find(node.id()).orElseThrow().lifecycle();
+    }
+
+    /** Whether a retired node has completed its lifecycle hook. */
+    boolean isReleased(LabNode node) {
+        return lifecycle(node).equals("Terminating:Proceed");
     }
 
     /** Waits until the group has let a retired instance go; its machine is then switched off. */
     void awaitGone(LabNode node) {
-        Awaitility.await(node.id() + " to be let go")
-                .until(() -> lifecycle(node).isEmpty());
-        lose(node);
+        Awaitility.await(node.id() + " to be let go").until(() -> isReleased(node));
+        terminate(node);
     }
 
     /**

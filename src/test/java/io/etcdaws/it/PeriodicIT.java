@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.sandbox.aws.Outage;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -14,10 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,9 @@ import org.junit.jupiter.api.Test;
 /** What the periodic mode does in a group of three whose machines are well, and how it is watched, reloaded and stopped. */
 class PeriodicIT extends SharedGroupTest {
     private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
+
+    /** These rounds take longer than any proof that a member is gone. */
+    private static final int ROUNDS_TO_REMOVE = 5;
 
     private final Random moments = new Random(7);
 
@@ -88,39 +94,49 @@ class PeriodicIT extends SharedGroupTest {
 
     @Test
     void aConvergedClusterCostsOneCallANodeARoundAndNoMetadata() {
-        LiveGroup live = live();
-        Set<String> cheapest = Set.of("DescribeAutoScalingGroups");
-        Awaitility.await("the first round of each node")
-                .untilAsserted(() ->
-                        live.running().forEach(node -> assertTrue(status(node).has("round"))));
-        Awaitility.await("the last change to be looked over")
-                .until(() -> callsWithin(Duration.ofSeconds(3)).keySet().equals(cheapest));
+        awaitRounds(1);
+        // On a busy machine, a probe may time out, and the next round then asks more.
+        Awaitility.await("two cheap rounds of each node").untilAsserted(() -> {
+            long before = rounds();
+            Map<String, Long> requests = requestsInRounds(2);
+            long rounds = rounds() - before;
 
-        live.aws().delete("/lab/imds");
-        long before = rounds();
-        Map<String, Long> calls = callsWithin(Duration.ofSeconds(8));
-        long rounds = rounds() - before;
-
-        assertEquals(cheapest, calls.keySet());
-        long sum = calls.values().stream().mapToLong(Long::longValue).sum();
-        // One round of each node may have asked and not ended.
-        assertTrue(sum <= rounds + live.running().size(), () -> calls + " in " + rounds + " rounds");
-        assertTrue(
-                live.aws().metadataPaths().stream().noneMatch(path -> path.contains("instance-identity")),
-                "the identity is read once");
+            assertEquals(Set.of("DescribeAutoScalingGroups"), requests.keySet());
+            long sum = requests.values().stream().mapToLong(Long::longValue).sum();
+            // One round of each node may have asked and not ended.
+            assertTrue(sum <= rounds + live().running().size(), () -> requests + " in " + rounds + " rounds");
+        });
     }
 
-    private Map<String, Long> callsWithin(Duration time) {
-        live().aws().delete("/lab/calls");
-        Pauses.sleep(time);
-        return live().aws().calls();
+    /** The calls of AWS and the reads of an instance's identity. Notices are read all the time. */
+    private Map<String, Long> requestsInRounds(int rounds) {
+        Map<String, Long> before = live().aws().requests();
+        awaitRounds(rounds);
+        Map<String, Long> requests = new HashMap<>(live().aws().requests());
+        before.forEach((name, times) -> requests.merge(name, -times, Long::sum));
+        requests.values().removeIf(times -> times == 0);
+        requests.keySet().removeIf(name -> name.startsWith("/") && !name.contains("instance-identity"));
+        return requests;
+    }
+
+    /** Waits until each node has decided that many times more. */
+    private void awaitRounds(int more) {
+        Awaitility.await("the first round of each node")
+                .untilAsserted(() ->
+                        live().running().forEach(node -> assertTrue(status(node).has("round"))));
+        Map<LabNode, Long> before =
+                live().running().stream().collect(Collectors.toMap(node -> node, PeriodicIT::round));
+        before.forEach((node, round) -> Awaitility.await(more + " rounds of " + node.id())
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertTrue(round(node) >= round + more)));
     }
 
     private long rounds() {
-        return live().running().stream()
-                .mapToLong(node ->
-                        status(node).getAsJsonObject("round").get("number").getAsLong())
-                .sum();
+        return live().running().stream().mapToLong(PeriodicIT::round).sum();
+    }
+
+    private static long round(LabNode node) {
+        return status(node).getAsJsonObject("round").get("number").getAsLong();
     }
 
     // How it is reloaded.
@@ -151,12 +167,6 @@ class PeriodicIT extends SharedGroupTest {
 
     // Changes that somebody makes by hand.
 
-    /** In the network of the group, and no instance's. */
-    private LabNode stranger() {
-        String address = live().leader().address().replaceFirst("\\d+$", "250");
-        return live().group().nodeAt(address, "stranger");
-    }
-
     private Entry memberAt(String peerUrl) {
         return live().recorder().members().stream()
                 .filter(member -> member.peerUrl().equals(peerUrl))
@@ -171,7 +181,10 @@ class PeriodicIT extends SharedGroupTest {
 
         live().leader()
                 .changeMembers(
-                        "member", "update", id, "--peer-urls=" + stranger().peerUrl());
+                        "member",
+                        "update",
+                        id,
+                        "--peer-urls=" + live().group().outsider("stranger").peerUrl());
 
         Awaitility.await("the change and its correction")
                 .until(() -> transitions().size() == 2 && live().isConverged());
@@ -180,7 +193,7 @@ class PeriodicIT extends SharedGroupTest {
     @Test
     void aMemberThatIsNobodysInstanceIsReportedAndStays() {
         LiveGroup live = live();
-        LabNode stranger = stranger();
+        LabNode stranger = live().group().outsider("stranger");
         live.leader().changeMembers("member", "add", "stranger", "--peer-urls=" + stranger.peerUrl());
         List<LabNode> members = new ArrayList<>(live.running());
         members.add(stranger);
@@ -190,12 +203,12 @@ class PeriodicIT extends SharedGroupTest {
             Awaitility.await("the report")
                     .until(() ->
                             live.running().stream().anyMatch(node -> ProgramLogs.said(node, "belongs to no instance")));
-            Pauses.sleep(LONG);
+            awaitRounds(ROUNDS_TO_REMOVE);
             assertEquals(4, live.recorder().members().size());
         } finally {
             stranger.close();
         }
-        Pauses.sleep(LONG);
+        awaitRounds(ROUNDS_TO_REMOVE);
         assertEquals(4, live.recorder().members().size(), "dead or alive, it is not ours");
 
         Entry member = memberAt(stranger.peerUrl());
@@ -210,10 +223,10 @@ class PeriodicIT extends SharedGroupTest {
         LiveGroup live = live();
         LabNode leaving = live.leader();
         live.mayLeave(leaving.id());
-        leaving.pretend(Map.of("spot", Map.of("action", "terminate", "time", "2030-01-01T00:00:00Z")));
+        live.aws().interrupt(leaving.id());
 
         live.awaitLeft(leaving);
-        Pauses.sleep(Duration.ofSeconds(3));
+        awaitRounds(2);
         assertEquals(2, live.recorder().members().size(), "it does not come back");
 
         live.replace(leaving);
@@ -229,10 +242,10 @@ class PeriodicIT extends SharedGroupTest {
     void theLeaderOnAnInstanceAtRiskHandsOverAndLeavesWhenItsReplacementVotes() {
         LiveGroup live = live();
         LabNode leaving = live.leader();
-        leaving.pretend(Map.of("rebalance", Map.of("noticeTime", "2030-01-01T00:00:00Z")));
+        live.aws().recommendRebalance(leaving.id());
 
         Awaitility.await("another leader").until(() -> !live.leader().equals(leaving));
-        Pauses.sleep(Duration.ofSeconds(3));
+        awaitRounds(2);
         assertEquals(3, live.recorder().members().size(), "without a replacement it stays");
 
         live.mayLeave(leaving.id());
@@ -260,13 +273,13 @@ class PeriodicIT extends SharedGroupTest {
         LiveGroup live = live();
         LabNode node = live.follower();
 
-        live.aws().post("/lab/faults", Map.of("action", "*", "hang", true));
+        live.aws().failApis(action -> Outage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().delete("/lab/faults");
+        live.aws().failApis(action -> Outage.NONE);
 
-        live.aws().setMetadata("*", "hang");
+        live.aws().failMetadata(instance -> Outage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().setMetadata("*", "ok");
+        live.aws().failMetadata(instance -> Outage.NONE);
 
         live.awaitConverged();
         node.machine().etcd().signal("STOP");

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,9 +26,9 @@ class RestoreIT extends WholeProgramTest {
         String snapshot = directory.resolve("snapshot.db").toString();
         lost.etcdctl("put", "kept", "yes").succeeded();
         lost.etcdctl("snapshot", "save", snapshot).succeeded();
-        group.set("tags", Map.of("etcd-aws:cluster-id", LabGroup.clusterId(lost)));
+        group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(lost));
         lost.terminate();
-        group.set("desired", 3);
+        group.cloud().setDesired(3);
         LiveGroup live = new LiveGroup(group);
         List<LabNode> nodes = Stream.generate(live::join).limit(3).toList();
 
@@ -54,7 +53,7 @@ class RestoreIT extends WholeProgramTest {
         LiveGroup live = new LiveGroup(groupOf(3)).formed();
         LabNode first = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
-        Awaitility.await("the mark").until(() -> live.aws().calls().containsKey("CreateOrUpdateTags"));
+        Awaitility.await("the mark").until(() -> !live.group().cloud().tags().isEmpty());
         first.etcdctl("put", "kept", "yes").succeeded();
         String snapshot = directory.resolve("snapshot.db").toString();
         first.run("snapshot", "save", snapshot).succeeded();

@@ -2,11 +2,16 @@ package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.gson.JsonParser;
 import io.etcdaws.aws.PekkoSdkHttpClient;
 import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.EmulatedAws;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -56,19 +63,20 @@ class SandboxAwsIT {
             .build();
 
     private final ActorTestKit kit = ActorTestKit.create();
-    private Instant now = Instant.now();
+    private @Nullable Process motoProcess;
 
     @AfterEach
     void close() {
         kit.shutdownTestKit();
+        Optional.ofNullable(motoProcess).ifPresent(Processes::kill);
     }
 
     @Test
-    void answersAsMotoDoes() {
-        Cloud cloud = new Cloud(GROUP, "127.78.0", 3, () -> now);
+    void answersAsMotoDoes() throws IOException {
+        Cloud cloud = new Cloud(GROUP, "127.78.0", 3, InstantSource.system());
         Asked sandbox = ask(sandbox(cloud), () -> cloud.lose("i-00000003"));
-        EmulatedAws lab = moto();
-        Asked moto = ask(URI.create(lab.url()), () -> lab.post("/lab/instances/i-00000003/terminate", Map.of()));
+        URI url = moto();
+        Asked moto = ask(url, () -> control(url, "instances/i-00000003/terminate", "{}"));
         sandbox.answers.forEach((question, fields) -> {
             Map<String, String> others = moto.answers.getOrDefault(question, Map.of());
             assertEquals(withinKeysOf(fields, others), fields, question);
@@ -84,37 +92,38 @@ class SandboxAwsIT {
     }
 
     private URI sandbox(Cloud cloud) {
-        URI apis = URI.create(io.etcdaws.sandbox.aws.EmulatedAws.of(kit.system(), cloud)
+        IntStream.range(0, cloud.desired()).forEach(number -> cloud.add());
+        return URI.create(EmulatedAws.of(kit.system(), cloud)
                 .serveApis("127.0.0.1")
                 .toCompletableFuture()
                 .join());
-        cloud.advance();
-        now = now.plusSeconds(2);
-        cloud.advance();
-        return apis;
     }
 
-    /** moto lists hooks in the order in which they were added: the sandbox's order, which is sorted. */
-    private static EmulatedAws moto() {
-        EmulatedAws lab = EmulatedAws.fresh();
-        lab.post(
-                "/lab/groups",
-                Map.of(
-                        "name",
-                        GROUP,
-                        "cidr",
-                        "127.78.0.0/24",
-                        "desired",
-                        0,
-                        "hooks",
-                        new TreeMap<>(Map.of("launch", "etcd-aws-launch", "terminate", "etcd-aws-terminate"))));
+    private URI moto() throws IOException {
+        motoProcess = new ProcessBuilder(Tools.python(), "scripts/lab/aws.py", "--with-parent")
+                .redirectError(Redirect.INHERIT)
+                .start();
+        String ready = motoProcess.inputReader(StandardCharsets.UTF_8).readLine();
+        URI url = URI.create(
+                JsonParser.parseString(ready).getAsJsonObject().get("aws").getAsString());
+        control(url, "groups", "{'name':'" + GROUP + "','cidr':'127.78.0.0/24','desired':0}");
+        control(
+                url,
+                "groups/" + GROUP,
+                "{'desired':3,'hooks':{'launch':'etcd-aws-launch','terminate':'etcd-aws-terminate'}}");
         for (int number = 1; number <= 3; number++) {
-            lab.post(
-                    "/lab/groups/" + GROUP + "/launch",
-                    Map.of("id", "i-0000000" + number, "address", "127.78.0." + number));
+            control(
+                    url,
+                    "groups/" + GROUP + "/launch",
+                    "{'id':'i-0000000%d','address':'127.78.0.%<d'}".formatted(number));
         }
-        lab.post("/lab/groups/" + GROUP, Map.of("desired", 3));
-        return lab;
+        return url;
+    }
+
+    private static void control(URI moto, String path, String json) {
+        assertEquals(
+                Optional.empty(),
+                Processes.tell("curl -sSf --noproxy * -d " + json.replace('\'', '"') + " " + moto + "/lab/" + path));
     }
 
     /** The answers, by question: each place in it with its value. */

@@ -7,7 +7,6 @@ import io.etcdaws.it.Recorder.Transition;
 import io.etcdaws.it.Tools.Etcd;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SharedGroupTest {
-    /** Longer than any of the times after which a member may be removed. */
-    static final Duration LONG = Duration.ofSeconds(9);
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory = Path.of("unset");
 
@@ -55,7 +51,7 @@ abstract class SharedGroupTest {
 
     @BeforeAll
     void form() throws IOException {
-        LiveGroup made = make(new LabGroup(nodes, EmulatedAws.fresh(), directory, Etcd.V3_5));
+        LiveGroup made = make(new LabGroup(nodes, directory, Etcd.V3_5));
         live = made;
         made.formed();
         made.holdsUpInstances();

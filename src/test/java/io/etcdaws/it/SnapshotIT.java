@@ -58,7 +58,10 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     private static LabNode usingServer(LabNode node, String part) {
-        return node.with("ETCD_AWS_SNAPSHOT_LOCATION", location(part)).with("ETCD_AWS_SNAPSHOT_ENDPOINT", S3Server.URL);
+        return node.with("ETCD_AWS_SNAPSHOT_LOCATION", location(part))
+                .with("ETCD_AWS_SNAPSHOT_ENDPOINT", S3Server.URL)
+                .with("AWS_ACCESS_KEY_ID", "lab")
+                .with("AWS_SECRET_ACCESS_KEY", "lab");
     }
 
     /** So large that S3 needs several parts, and random, so that it cannot be compressed. */

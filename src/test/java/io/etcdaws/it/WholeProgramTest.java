@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What all tests of the whole program share: a group of their own in a freshly wiped AWS. */
+/** What all tests of the whole program share: a group of their own. */
 abstract class WholeProgramTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory = Path.of("unset");
@@ -27,7 +27,7 @@ abstract class WholeProgramTest {
     }
 
     LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {
-        LabGroup made = new LabGroup(desired, EmulatedAws.fresh(), directory, version, etcdFlags);
+        LabGroup made = new LabGroup(desired, directory, version, etcdFlags);
         group = made;
         return made;
     }

@@ -2,14 +2,17 @@ package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.peersfile.EtcdData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,11 +83,12 @@ class WhoseDataIT extends WholeProgramTest {
                         .isEmpty());
     }
 
-    @Test
-    void aClusterThatWasGivenUpIsReplacedByOneWithOtherIdsAndItsDataIsSetAside() {
-        LabGroup three = groupOf(3, Etcd.V3_6).serving();
+    @ParameterizedTest
+    @EnumSource
+    void aClusterThatWasGivenUpIsReplacedByOneWithOtherIdsAndItsDataIsSetAside(Etcd version) {
+        LabGroup three = groupOf(3, version).serving();
         String old = LabGroup.clusterId(three.node(0));
-        three.set("tags", Map.of("etcd-aws:cluster-id", old));
+        three.cloud().tag("etcd-aws:cluster-id", old);
         three.nodes().forEach(node -> node.knowingItsData().killEtcd());
         LabNode first = three.node(0);
         LabNode second = three.node(1);
@@ -112,9 +116,20 @@ class WhoseDataIT extends WholeProgramTest {
         assertEquals(replacement, LabGroup.clusterId(first), "the flag works once");
     }
 
-    @Test
-    void aCopyOfAnotherInstancesDataNeverStarts() throws IOException {
-        LabGroup group = groupOf(1).serving();
+    @ParameterizedTest
+    @EnumSource
+    void dataInUseIsNeverSetAside(Etcd version) {
+        LabNode node = groupOf(1, version).serving().node(0);
+        EtcdData data = new EtcdData(node.dataDirectory(), true, Optional.empty());
+
+        assertThrows(IOException.class, () -> data.setAside(Instant.now()));
+        assertEquals(0, node.dataSetAside());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCopyOfAnotherInstancesDataNeverStarts(Etcd version) throws IOException {
+        LabGroup group = groupOf(1, version).serving();
         LabNode original = group.node(0);
         original.killEtcd();
         original.knowingItsData().onceSucceeds();

@@ -56,8 +56,7 @@ final class AutoScalingApi {
             }
             case "DescribeLifecycleHooks" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
-                List<String> hooks = List.of(Cloud.LAUNCH_HOOK, Cloud.TERMINATE_HOOK);
-                return list("LifecycleHooks", MEMBER, hooks, hook -> text("LifecycleHookName", hook));
+                return list("LifecycleHooks", MEMBER, cloud.hooks(), hook -> text("LifecycleHookName", hook));
             }
             case "CreateOrUpdateTags" -> query.structures("Tags.member").forEach(this::setTag);
             case "CompleteLifecycleAction" ->

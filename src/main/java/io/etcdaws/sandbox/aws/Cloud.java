@@ -45,6 +45,7 @@ public final class Cloud {
     private final Map<Integer, CloudInstance> instances = new TreeMap<>();
     private final Map<String, String> tags = new TreeMap<>();
     private final Deque<Integer> toReplace = new ArrayDeque<>();
+    private boolean hooks = true;
     private boolean refreshing;
     private int desired;
 
@@ -68,7 +69,7 @@ public final class Cloud {
         return desired;
     }
 
-    synchronized Map<String, String> tags() {
+    public synchronized Map<String, String> tags() {
         return Map.copyOf(tags);
     }
 
@@ -81,7 +82,7 @@ public final class Cloud {
         return refreshing;
     }
 
-    synchronized void tag(String key, String value) {
+    public synchronized void tag(String key, String value) {
         tags.put(key, value);
     }
 
@@ -93,13 +94,37 @@ public final class Cloud {
         desired = capacity;
     }
 
+    /** Adds or removes both lifecycle hooks. */
+    public synchronized void setHooks(boolean present) {
+        hooks = present;
+    }
+
+    synchronized List<String> hooks() {
+        return hooks ? List.of(LAUNCH_HOOK, TERMINATE_HOOK) : List.of();
+    }
+
+    /** Adds a running instance at once, whatever the desired capacity is. */
+    public synchronized CloudInstance add() {
+        return addAt(nextAddress());
+    }
+
+    /** The same, at the address of a terminated instance. */
+    public synchronized CloudInstance addAt(String address) {
+        return launch(address, booted(), RUNNING);
+    }
+
+    /** Terminates an instance and removes it from the group at once. */
+    public synchronized void remove(String id) {
+        move(known(id), "", TERMINATED);
+    }
+
     /** Terminates an instance with its lifecycle hook. */
     public synchronized void retire(String id) {
         CloudInstance instance = known(id);
         if (!instance.counts()) {
             throw Refusal.validation("The instance " + id + " is not in InService or Pending.");
         }
-        move(instance, TERMINATING_WAIT, instance.state());
+        terminate(instance);
     }
 
     /** Terminates an instance without its lifecycle hook. */
@@ -143,7 +168,7 @@ public final class Cloud {
         return instance;
     }
 
-    Optional<CloudInstance> find(String id) {
+    public Optional<CloudInstance> find(String id) {
         return instances().stream().filter(instance -> instance.id().equals(id)).findFirst();
     }
 
@@ -166,7 +191,7 @@ public final class Cloud {
         } else if (instance.state().equals(SHUTTING_DOWN) && age.compareTo(TRANSITION) >= 0) {
             move(instance, "", TERMINATED);
         } else if (instance.lifecycle().equals(PENDING) && age.compareTo(TRANSITION) >= 0) {
-            move(instance, PENDING_WAIT, RUNNING);
+            move(instance, booted(), RUNNING);
         } else if (instance.runs() && instance.lifecycle().endsWith(":Wait") && age.compareTo(HOOK_TIMEOUT) >= 0) {
             move(instance, TERMINATING_PROCEED, SHUTTING_DOWN);
         }
@@ -174,13 +199,10 @@ public final class Cloud {
 
     private void scale() {
         List<Integer> counted = numbers(CloudInstance::counts);
-        for (int missing = counted.size(); missing < desired; missing++) {
-            launch();
+        for (int missing = counted.size(); missing < desired && instances.size() < MOST_INSTANCES; missing++) {
+            launch(nextAddress(), PENDING, "pending");
         }
-        counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(number -> {
-            CloudInstance oldest = instance(number);
-            move(oldest, TERMINATING_WAIT, oldest.state());
-        });
+        counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(oldest -> terminate(instance(oldest)));
     }
 
     /** Replaces the next instance when the group is complete. */
@@ -192,17 +214,29 @@ public final class Cloud {
         }
         toReplace.removeIf(number -> !instance(number).counts());
         Optional.ofNullable(toReplace.poll())
-                .ifPresentOrElse(number -> move(instance(number), TERMINATING_WAIT, RUNNING), () -> refreshing = false);
+                .ifPresentOrElse(number -> terminate(instance(number)), () -> refreshing = false);
     }
 
-    private void launch() {
+    private CloudInstance launch(String address, String lifecycle, String state) {
         int number = instances.size() + 1;
-        if (number > MOST_INSTANCES) {
-            return;
+        instances.put(number, new CloudInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
+        return instance(number);
+    }
+
+    private void terminate(CloudInstance instance) {
+        if (hooks) {
+            move(instance, TERMINATING_WAIT, instance.state());
+        } else {
+            move(instance, TERMINATING_PROCEED, SHUTTING_DOWN);
         }
-        instances.put(
-                number,
-                new CloudInstance(number, network + "." + number, emptiestZone(), PENDING, "pending", clock.instant()));
+    }
+
+    private String nextAddress() {
+        return network + "." + (instances.size() + 1);
+    }
+
+    private String booted() {
+        return hooks ? PENDING_WAIT : IN_SERVICE;
     }
 
     private String emptiestZone() {

@@ -6,7 +6,6 @@ import java.time.Instant;
  * An emulated instance.
  *
  * @param number counts all launched instances
- * @param address never reused
  * @param lifecycle empty after it has left the group
  * @param state its state in EC2, such as {@code running}
  * @param since when it reached its lifecycle state

@@ -1,12 +1,21 @@
 package io.etcdaws.sandbox.aws;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -23,36 +32,67 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.japi.function.Function;
 
 /**
  * Serves a {@link Cloud} over HTTP: the AWS APIs and the metadata of each instance (IMDSv2). Signatures are not
- * checked.
+ * checked. Both can be made to fail.
  */
 public final class EmulatedAws {
     private static final int MAX_BODY_BYTES = 1024 * 1024;
     private static final long MOST_MILLIS = 5000;
     private static final String TOKEN_HEADER = "X-aws-ec2-metadata-token";
     private static final String TTL_HEADER = "X-aws-ec2-metadata-token-ttl-seconds";
+    private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
+    private static final String LATER = "2100-01-01T00:00:00Z";
 
     private final ActorSystem<?> system;
     private final Cloud cloud;
-    private final AutoScalingApi autoScaling;
-    private final Ec2Api ec2;
 
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
 
     private final Map<String, ServerBinding> metadata = new ConcurrentHashMap<>();
 
+    /** Metadata that only some instances have, by instance id and path. */
+    private final Map<String, String> notices = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> requests = new ConcurrentHashMap<>();
+
+    private volatile Function<String, Outage> apiOutage = action -> Outage.NONE;
+    private volatile Function<String, Outage> metadataOutage = instance -> Outage.NONE;
+
     private EmulatedAws(ActorSystem<?> system, Cloud cloud) {
         this.system = system;
         this.cloud = cloud;
-        this.autoScaling = new AutoScalingApi(cloud);
-        this.ec2 = new Ec2Api(cloud);
     }
 
     public static EmulatedAws of(ActorSystem<?> system, Cloud cloud) {
         return new EmulatedAws(system, cloud);
+    }
+
+    /** Sets how calls of the APIs fail from now on, by action. */
+    public void failApis(Function<String, Outage> byAction) {
+        apiOutage = byAction;
+    }
+
+    /** Sets how requests for metadata fail from now on, by instance id. */
+    public void failMetadata(Function<String, Outage> byInstance) {
+        metadataOutage = byInstance;
+    }
+
+    /** Announces the interruption of a spot instance in its metadata. */
+    public void interrupt(String id) {
+        notices.put(
+                id + "/latest/meta-data/spot/instance-action", "{\"action\":\"terminate\",\"time\":\"" + LATER + "\"}");
+    }
+
+    /** Recommends in an instance's metadata to replace it. */
+    public void recommendRebalance(String id) {
+        notices.put(id + "/latest/meta-data/events/recommendations/rebalance", "{\"noticeTime\":\"" + LATER + "\"}");
+    }
+
+    /** How often each action of the APIs and each path of the metadata was requested. */
+    public Map<String, Long> requests() {
+        return Map.copyOf(requests);
     }
 
     /** Uses a free port and returns the URL. */
@@ -60,8 +100,13 @@ public final class EmulatedAws {
         return server(address).bind(this::onCall).thenApply(EmulatedAws::url);
     }
 
-    /** The same over TLS. Returns the port. */
-    public CompletionStage<Integer> serveApis(String address, SSLContext tls) {
+    /** The same over TLS, with the key in a PKCS #12 store. Returns the port. */
+    public CompletionStage<Integer> serveApis(String address, Path store, String password)
+            throws IOException, GeneralSecurityException {
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(store.toFile(), password.toCharArray()), password.toCharArray());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
         return server(address)
                 .enableHttps(ConnectionContext.httpsServer(tls))
                 .bind(this::onCall)
@@ -70,11 +115,12 @@ public final class EmulatedAws {
 
     /** Uses a free port and returns the URL. */
     public CompletionStage<String> serveMetadata(CloudInstance instance) {
-        Function<HttpRequest, CompletionStage<HttpResponse>> handler = request -> metadata(instance, request);
-        return server(instance.address()).bind(handler).thenApply(binding -> {
-            metadata.put(instance.id(), binding);
-            return url(binding);
-        });
+        return server(instance.address())
+                .bind((HttpRequest request) -> metadata(instance, request))
+                .thenApply(binding -> {
+                    metadata.put(instance.id(), binding);
+                    return url(binding);
+                });
     }
 
     /** Pekko HTTP cannot parse AWS's signatures and user agents. */
@@ -98,33 +144,69 @@ public final class EmulatedAws {
     private CompletionStage<HttpResponse> onCall(HttpRequest request) {
         if (request.getHeader("Origin").isPresent()) {
             request.discardEntityBytes(system);
-            return CompletableFuture.completedFuture(plain(403, "websites may not use this"));
+            return completedFuture(plain(403, "websites may not use this"));
         }
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
-                .thenApply(body -> api(Query.parse(body.getData().utf8String())));
+                .thenCompose(body -> api(Query.parse(body.getData().utf8String())));
     }
 
-    private HttpResponse api(Query query) {
-        boolean scaling = query.find("Version").orElse("").equals(AutoScalingApi.VERSION);
+    private CompletionStage<HttpResponse> api(Query query) {
+        requests.merge(query.action(), 1L, Long::sum);
+        return switch (apiOutage.apply(query.action())) {
+            case NONE -> completedFuture(call(query, cloud));
+            case THROTTLED ->
+                completedFuture(refuse(
+                        query,
+                        isScaling(query)
+                                ? new Refusal("Throttling", "Rate exceeded")
+                                : new Refusal(503, "RequestLimitExceeded", "Request limit exceeded.")));
+            case SERVER_ERROR ->
+                completedFuture(refuse(query, new Refusal(500, "InternalFailure", "Internal failure")));
+            case NO_ANSWER -> new CompletableFuture<>();
+            case GARBAGE -> completedFuture(xml(200, "<" + query.action() + "Response><"));
+            case EMPTY -> completedFuture(call(query, new Cloud("", "", 0, InstantSource.system())));
+        };
+    }
+
+    private static HttpResponse call(Query query, Cloud of) {
         try {
-            return xml(200, scaling ? autoScaling.answer(query) : ec2.answer(query));
+            return xml(200, isScaling(query) ? new AutoScalingApi(of).answer(query) : new Ec2Api(of).answer(query));
         } catch (Refusal refusal) {
-            return xml(400, scaling ? AutoScalingApi.error(refusal) : Ec2Api.error(refusal));
+            return refuse(query, refusal);
         }
+    }
+
+    private static HttpResponse refuse(Query query, Refusal refusal) {
+        return xml(refusal.status(), isScaling(query) ? AutoScalingApi.error(refusal) : Ec2Api.error(refusal));
+    }
+
+    private static boolean isScaling(Query query) {
+        return query.find("Version").orElse("").equals(AutoScalingApi.VERSION);
     }
 
     private CompletionStage<HttpResponse> metadata(CloudInstance launched, HttpRequest request) {
         request.discardEntityBytes(system);
         CloudInstance instance = cloud.find(launched.id()).orElse(launched);
         String path = request.getUri().path();
-        HttpResponse answer = path.equals("/latest/api/token")
-                ? token(instance, request)
-                : isAllowed(instance, request) ? metadata(path, instance) : plain(401, "401 - Unauthorized");
-        return CompletableFuture.completedFuture(answer);
+        requests.merge(path, 1L, Long::sum);
+        return switch (metadataOutage.apply(instance.id())) {
+            case NONE ->
+                completedFuture(
+                        path.equals("/latest/api/token")
+                                ? token(instance, request)
+                                : isAllowed(instance, request)
+                                        ? metadata(path, instance)
+                                        : plain(401, "401 - Unauthorized"));
+            case THROTTLED -> completedFuture(plain(429, "429 - Too Many Requests"));
+            case SERVER_ERROR -> completedFuture(plain(500, "500 - Internal Server Error"));
+            case NO_ANSWER -> new CompletableFuture<>();
+            case GARBAGE -> completedFuture(plain(200, "{"));
+            case EMPTY -> completedFuture(plain(200, ""));
+        };
     }
 
-    private static HttpResponse metadata(String path, CloudInstance instance) {
+    private HttpResponse metadata(String path, CloudInstance instance) {
         return switch (path) {
             case "/latest/dynamic/instance-identity/document" -> {
                 JsonObject document = new JsonObject();
@@ -135,7 +217,19 @@ public final class EmulatedAws {
                 yield plain(200, document.toString());
             }
             case "/latest/meta-data/autoscaling/target-lifecycle-state" -> plain(200, instance.target());
-            default -> plain(404, "404 - Not Found");
+            case ROLES -> plain(200, "node");
+            case ROLES + "node" -> {
+                JsonObject credentials = new JsonObject();
+                credentials.addProperty("AccessKeyId", instance.id());
+                credentials.addProperty("SecretAccessKey", "none");
+                credentials.addProperty("Token", "none");
+                credentials.addProperty("Expiration", LATER);
+                yield plain(200, credentials.toString());
+            }
+            default ->
+                Optional.ofNullable(notices.get(instance.id() + path))
+                        .map(notice -> plain(200, notice))
+                        .orElseGet(() -> plain(404, "404 - Not Found"));
         };
     }
 
