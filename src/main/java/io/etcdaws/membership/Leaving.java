@@ -115,7 +115,9 @@ public final class Leaving {
                     + " stay as they are");
         }
         if (found instanceof Quorate quorate) {
-            Optional<Member> own = Self.in(quorate.view(), observation);
+            // A node with a copy must not remove the member that serves with the original.
+            Optional<Member> own = Self.in(quorate.view(), observation)
+                    .filter(member -> Restart.servesElsewhere(observation).isEmpty());
             if (own.isPresent()) {
                 return leave(own.get(), quorate.view());
             }

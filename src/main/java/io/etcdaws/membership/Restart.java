@@ -134,7 +134,7 @@ public final class Restart {
     }
 
     /** The other address at which the member of this data serves, if any. */
-    private static Optional<Address> servesElsewhere(Observation observation) {
+    static Optional<Address> servesElsewhere(Observation observation) {
         Address here = observation.self().address();
         return observation.peers().get(here) instanceof PeerState.NotServing
                 ? observation

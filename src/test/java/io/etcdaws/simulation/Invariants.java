@@ -247,6 +247,14 @@ final class Invariants {
 
         private final Map<MemberId, DataDisk> first = new HashMap<>();
 
+        /** Whether a copy has started. {@link ACopyNeverStarts} judges whether the program could have known. */
+        private boolean copyStarted;
+
+        @Override
+        void launches(SimulatedInstance machine) {
+            copyStarted |= machine.data != null && machine.data.original != null;
+        }
+
         @Override
         void acknowledged(Entry entry) {
             if (acknowledged == null
@@ -271,6 +279,7 @@ final class Invariants {
                         return last != null && last.holds(written);
                     });
             if (left
+                    && !copyStarted
                     && !world.recovery.diskRolledBack()
                     && !world.recovery.diskLostUnseen()
                     && !(world.aws.mark.isEmpty() && isBornAgain(leader.disk.cluster))) {
@@ -581,7 +590,8 @@ final class Invariants {
     final class ConvergedIsQuiet extends Invariant {
         @Override
         void sent(InFlight flight) {
-            if (world.convergedFor() >= 0) {
+            // A detached instance may still be told to end.
+            if (world.convergedFor() >= 0 && flight.program().machine.notice.isEmpty()) {
                 throw violated(flight + " was sent though all had converged");
             }
         }
