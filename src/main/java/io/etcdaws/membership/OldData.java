@@ -50,10 +50,23 @@ final class OldData {
                 + mark.get().cluster();
         boolean successor = found instanceof Quorate quorate
                 && mark.get().names(quorate.view().id());
+        if (successor || isAwaitedBy(mark.get())) {
+            return Optional.of(setAside(observation, policy, reason(why)));
+        }
+        String waitingFor = "cluster " + mark.get().cluster() + " to serve";
+        boolean returned = mark.get().forming()
+                && found instanceof Quorate quorate
+                && quorate.view().id().equals(own.cluster());
         return Optional.of(
-                successor || isAwaitedBy(mark.get())
-                        ? setAside(observation, policy, reason(why))
-                        : Wait.forOthers("cluster " + mark.get().cluster() + " to serve", reason(why)));
+                returned
+                        ? Wait.untilSafe(
+                                waitingFor,
+                                "to keep the old cluster, remove --force-new-cluster and set the group's tag (group.cluster-tag) to "
+                                        + own.cluster()
+                                        + ". To give it up, stop etcd on all its members and move their member"
+                                        + " directories away",
+                                reason(why + ". But it serves again, so its replacement cannot form"))
+                        : Wait.forOthers(waitingFor, reason(why)));
     }
 
     /** Whether the replacement is forming and may need the vote of this node. */

@@ -577,7 +577,13 @@ final class Invariants {
                     .filter(process -> leader.equals(Optional.of(process.self())))
                     .map(process -> process.machine)
                     .toList();
-            boolean wanted = !nodes.isEmpty()
+            // The instance of a member with a DNS name is only known while it serves at the instance's address.
+            boolean known = !world.plan.named()
+                    || nodes.stream()
+                            .allMatch(node ->
+                                    round.observation().orElseThrow().peers().get(node.address) instanceof Serving);
+            boolean wanted = known
+                    && !nodes.isEmpty()
                     && nodes.stream().allMatch(node -> world.expectedSince(node.id, AwsModel.REMEMBERED));
             if (!leads && !program.missedSince(program.roundBegan) && young && wanted && world.weather.awsIsHonest()) {
                 throw violated(program + " acted in the place of the leader's node: "
@@ -864,6 +870,7 @@ final class Invariants {
                     || data.rolledBack
                     || world.recovery.diskLostUnseen()
                     || machine.holdsCopy()
+                    || servesElsewhere(data)
                     || world.strays.contains(data.cluster)
                     || isReplaced(data)) {
                 return;
@@ -878,6 +885,15 @@ final class Invariants {
                 throw violated(
                         what + " while only " + others + " of " + voters.size() + " voters have their data elsewhere");
             }
+        }
+
+        /** Whether the same member serves from another disk, which has all that this one has. */
+        private boolean servesElsewhere(DataDisk data) {
+            return world.etcd.processes().stream()
+                    .filter(process -> process.ready
+                            && process.disk != data
+                            && process.self().equals(data.self))
+                    .anyMatch(process -> process.disk.lastIndex() >= data.lastIndex());
         }
 
         private boolean isReplaced(DataDisk data) {

@@ -38,7 +38,9 @@ final class Recovery {
      * that the group does not hold nobody starts etcd.
      */
     private boolean dataWereLost() {
-        Optional<Entry> latest = Entry.newest(disksThatRun()).or(() -> Entry.newest(disks(world.machines())));
+        Optional<Entry> latest = Entry.newest(disksThatRun().filter(disk -> !world.aws.isGivenUp(disk.cluster)))
+                .or(() -> Entry.newest(disksThatRun()))
+                .or(() -> Entry.newest(disks(world.machines())));
         if (latest.isEmpty()) {
             // Whoever has seen members of a cluster forms none.
             return programsOfTheGroup().anyMatch(Recovery::hasSeenCluster);
@@ -80,6 +82,8 @@ final class Recovery {
     private boolean mayStart(SimulatedInstance machine, Member member) {
         return machine.data == null
                 && machine.inGroup
+                // Periodic mode lets no terminating node join.
+                && (world.plan.decidesStarts() || !machine.lifecycle.startsWith("Terminating"))
                 && !member.started()
                 && (member.name().isEmpty() || member.name().equals(machine.id.value()))
                 && member.isAt(machine.address)
@@ -180,7 +184,12 @@ final class Recovery {
 
     /** Whether no cluster serves, although all faults have stopped and one could. */
     boolean isDueToServe() {
-        return world.quiet && world.leader().isEmpty() && isQuorumIntact() && !diskLostUnseen();
+        return world.quiet
+                && world.leader().isEmpty()
+                && isQuorumIntact()
+                && !diskLostUnseen()
+                // Nodes that cannot see their data may have begun to form another cluster.
+                && !(dataUnseen() && firstListIsVoid());
     }
 
     /** Whether a quorum of a cluster's voters have their data, as it was, on machines of the group that run. */
@@ -193,9 +202,20 @@ final class Recovery {
         List<Member> voters = latest.get().state().voters();
         long intact = voters.stream()
                 .filter(voter -> world.aws.machines().stream()
-                        .anyMatch(machine -> machine.runs() && machine.inGroup && isIntact(machine, voter)))
+                        .anyMatch(machine -> machine.runs()
+                                && machine.inGroup
+                                && isIntact(machine, voter)
+                                && !hasBegunAgain(machine)))
                 .count();
         return intact >= ClusterView.quorumOf(voters.size());
+    }
+
+    /** Without a mark, a node that has lost its disk may form the cluster again, with the same ids and none of the data. */
+    private boolean hasBegunAgain(SimulatedInstance machine) {
+        return diskFaults.contains(Kind.LOSE_DISK)
+                && world.aws.mark.isEmpty()
+                && machine.data != null
+                && !machine.data.decided();
     }
 
     /** Only these know who the voters are: a leader may end before it has told the others of its last change. */

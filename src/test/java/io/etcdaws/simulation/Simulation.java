@@ -445,6 +445,9 @@ final class Simulation implements EtcdModel.Watcher {
             restart(machine, 1_000);
             startEtcdLater(machine);
         }
+        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
+            keepClusterThatReturned();
+        }
         if (isRestoreBrokenOff(machine)) {
             new RestoreCommand(this, machine, false).run();
             return;
@@ -454,6 +457,19 @@ final class Simulation implements EtcdModel.Watcher {
             machine.data = null;
             reboot(machine);
         }
+    }
+
+    private void keepClusterThatReturned() {
+        leader().map(leader -> leader.disk.cluster)
+                .filter(aws::isGivenUp)
+                .filter(cluster -> aws.mark
+                        .filter(mark -> mark.forming() && mark.restore().isEmpty())
+                        .isPresent())
+                .ifPresent(cluster -> {
+                    note("operator", "keeps cluster " + cluster + " after all");
+                    aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
+                    aws.mark(cluster.toString());
+                });
     }
 
     /** A detached instance cannot read the mark, so its replaced data starts. Nodes that wait for it say to terminate it. */
