@@ -40,21 +40,16 @@ public final class Restart {
         if (copied.isPresent()) {
             return copied;
         }
-        if (isGivenUp(known.data(), policy)) {
-            return Optional.of(new Refuse(
-                    "to keep the data, run without --force-new-cluster. To give it up, stop etcd on all nodes that"
-                            + " have it, move etcd's member directory away on this node, and run this again",
-                    new Reason(
-                            Rule.START_WITH_OWN_DATA,
-                            "this node has data of the cluster that --force-new-cluster would give up",
-                            List.of("this node has " + Describe.data(known.data())))));
-        }
         if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced(known.data(), known.mark())) {
             return Optional.empty();
         }
+        String flag = isGivenUp(known.data(), policy)
+                ? ". --force-new-cluster has no effect here. To give up the data, stop etcd on all nodes that have it,"
+                        + " move etcd's member directory away on this node, and run this again"
+                : "";
         Reason reason = new Reason(
                 Rule.START_WITH_OWN_DATA,
-                "this node has its own data, so etcd starts with it at once",
+                "this node has its own data, so etcd starts with it at once" + flag,
                 List.of("this node has " + Describe.data(known.data())));
         return known.peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))

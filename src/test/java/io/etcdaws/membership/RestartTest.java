@@ -3,6 +3,7 @@ package io.etcdaws.membership;
 import static io.etcdaws.membership.Golden.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class RestartTest {
     }
 
     @Test
-    void aNodeThatHasTheDataDoesNotGiveItsClusterUp() {
+    void aForgottenForceFlagDoesNotKeepOwnDataFromStarting() {
         Scene scene = Scene.of("a").nodes("a not-serving").givenUp("c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data =
@@ -41,7 +42,9 @@ class RestartTest {
         Restart.Known known =
                 new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, Optional.empty(), false);
 
-        assertInstanceOf(
-                Decision.Refuse.class, Restart.atOnce(known, scene.policy()).orElseThrow());
+        Decision decision = Restart.atOnce(known, scene.policy()).orElseThrow();
+
+        assertInstanceOf(Decision.KeepPeersFile.class, decision);
+        assertTrue(decision.reason().why().contains("--force-new-cluster has no effect"));
     }
 }

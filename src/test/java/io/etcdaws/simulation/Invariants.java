@@ -416,7 +416,11 @@ final class Invariants {
                     && asked.filter(process -> world.strays.contains(process.disk.cluster))
                             .isPresent();
             long since = lookedSince(flight);
-            if (!stray || world.disturbedSince(since) || flight.program().missedSince(since)) {
+            // A node cannot ask a member whose address AWS gets wrong.
+            if (!stray
+                    || world.weather.awsMixes
+                    || world.disturbedSince(since)
+                    || flight.program().missedSince(since)) {
                 return;
             }
             boolean seen = world.etcd.processes().stream()
@@ -683,7 +687,6 @@ final class Invariants {
 
     /** An etcd never starts with data that was copied from another node: two members with one id would vote. */
     final class ACopyNeverStarts extends Invariant {
-        private final Map<SimulatedInstance, Program> deciders = new HashMap<>();
         private final Map<EtcdProcess, Long> readyAt = new HashMap<>();
         private final Set<DataDisk> started = new HashSet<>();
 
@@ -693,13 +696,6 @@ final class Invariants {
             boolean looked = world.plan.dataSeen() && world.plan.decidesStarts();
             if (looked && (machine.holdsCopy() || originalServes(machine))) {
                 throw violated("etcd starts on " + machine + " with data that was copied from another node");
-            }
-        }
-
-        @Override
-        void round(Program program, Round round) {
-            if (!program.isPeriodic()) {
-                deciders.put(program.machine, program);
             }
         }
 
@@ -714,7 +710,7 @@ final class Invariants {
             if (data == null || data.original == null || !started.add(data)) {
                 return false;
             }
-            Program decider = Objects.requireNonNull(deciders.get(machine));
+            Program decider = Objects.requireNonNull(machine.decider);
             return machine.inGroup
                     && world.weather.awsIsHonest()
                     && !world.weather.awsFailedSince(decider.startedAt)
@@ -738,6 +734,8 @@ final class Invariants {
                     && world.plan.decidesStarts()
                     // A detached instance has no group, and so no mark.
                     && machine.inGroup
+                    // A pause may come between any look at the mark and the start.
+                    && !Objects.requireNonNull(machine.decider).pausedSince(world.time.now() - LOOK)
                     && world.weather.awsFailing == 0
                     && world.weather.awsIsHonest();
             // Whoever starts has read the mark shortly before.

@@ -48,6 +48,10 @@ final class SimulatedInstance {
     @Nullable
     Program lockedBy;
 
+    /** The one-shot run that has last allowed etcd to start. */
+    @Nullable
+    Program decider;
+
     /** An operator's restore that runs here. */
     @Nullable
     RestoreCommand restore;

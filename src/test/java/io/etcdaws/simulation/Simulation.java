@@ -355,6 +355,7 @@ final class Simulation implements EtcdModel.Watcher {
         if (program.isPeriodic()) {
             restart(program.machine, 5_000);
         } else if (outcome.exitCode() == ExitCode.DONE) {
+            program.machine.decider = program;
             launchEtcd(program.machine);
         }
     }
