@@ -14,6 +14,9 @@ import java.util.Optional;
  * never start: copied data, data without its write-ahead log, and data of a replaced cluster, see {@link OldData}.
  */
 public final class Restart {
+    private static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
+            + " move etcd's member directory away on this node, and run this again";
+
     private Restart() {}
 
     /**
@@ -40,13 +43,19 @@ public final class Restart {
         if (copied.isPresent()) {
             return copied;
         }
+        if (isGivenUp(known.data(), policy) && known.mark().isEmpty()) {
+            return Optional.of(new Refuse(
+                    "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
+                    new Reason(
+                            Rule.START_WITH_OWN_DATA,
+                            "--force-new-cluster names the cluster of this node's data, and without the group's mark"
+                                    + " it is unknown whether that cluster was replaced",
+                            List.of("this node has " + Describe.data(known.data())))));
+        }
         if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced(known.data(), known.mark())) {
             return Optional.empty();
         }
-        String flag = isGivenUp(known.data(), policy)
-                ? ". --force-new-cluster has no effect here. To give up the data, stop etcd on all nodes that have it,"
-                        + " move etcd's member directory away on this node, and run this again"
-                : "";
+        String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
         Reason reason = new Reason(
                 Rule.START_WITH_OWN_DATA,
                 "this node has its own data, so etcd starts with it at once" + flag,

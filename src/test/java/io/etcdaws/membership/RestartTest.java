@@ -3,9 +3,10 @@ package io.etcdaws.membership;
 import static io.etcdaws.membership.Golden.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,17 +35,19 @@ class RestartTest {
     }
 
     @Test
-    void aForgottenForceFlagDoesNotKeepOwnDataFromStarting() {
+    void ownDataStartsDespiteAForgottenForceFlagIfTheMarkStillNamesItsCluster() {
         Scene scene = Scene.of("a").nodes("a not-serving").givenUp("c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data =
                 DataDirectory.of(new MemberId(1), new ClusterId(0xc1)).writtenOn(self);
-        Restart.Known known =
-                new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, Optional.empty(), false);
+        Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.atOnce(
+                        new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, mark, false),
+                        scene.policy())
+                .orElseThrow();
 
-        Decision decision = Restart.atOnce(known, scene.policy()).orElseThrow();
-
-        assertInstanceOf(Decision.KeepPeersFile.class, decision);
-        assertTrue(decision.reason().why().contains("--force-new-cluster has no effect"));
+        assertInstanceOf(
+                Decision.KeepPeersFile.class,
+                withMark.apply(Optional.of(new ClusterMark("c1", List.of(), false, Optional.empty()))));
+        assertInstanceOf(Decision.Refuse.class, withMark.apply(Optional.empty()));
     }
 }
