@@ -323,7 +323,7 @@ final class Enactor implements Visitor<Optional<Next>> {
             return rest(changed.detail(), false, Duration.ZERO);
         }
         if (outcome instanceof ChangeOutcome.Overtaken) {
-            run.narrator().cameToNothing("the members changed in the meantime; checking again", run.now());
+            run.narrator().blocked("the members changed in the meantime; checking again", run.now());
             return checkSoon("the members to stay unchanged");
         }
         if (outcome instanceof ChangeOutcome.Uncertain uncertain) {
@@ -332,7 +332,7 @@ final class Enactor implements Visitor<Optional<Next>> {
         }
         if (outcome instanceof ChangeOutcome.Locked locked) {
             String change = locked.holder() + " to finish its membership change";
-            run.narrator().cameToNothing("waiting for " + change, run.now());
+            run.narrator().blocked("waiting for " + change, run.now());
             return checkSoon(change);
         }
         return refused((ChangeOutcome.Refused) outcome);

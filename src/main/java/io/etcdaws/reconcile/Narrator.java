@@ -8,15 +8,16 @@ import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Reason;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -47,8 +48,20 @@ final class Narrator {
             return;
         }
         List<String> lines = Describe.observation(observation);
-        lines.stream().filter(line -> !seenBefore.contains(line)).forEach(log::info);
-        seenBefore = new HashSet<>(lines);
+        lines.stream()
+                .filter(line -> !seenBefore.contains(withoutErrors(line, observation)))
+                .forEach(log::info);
+        seenBefore =
+                lines.stream().map(line -> withoutErrors(line, observation)).collect(Collectors.toSet());
+    }
+
+    /** The errors of a peer that is down differ from round to round, which is no news. */
+    private static String withoutErrors(String line, Observation observation) {
+        String rest = line;
+        for (PeerState state : observation.peers().values()) {
+            rest = state instanceof PeerState.Silent silent ? rest.replace(silent.detail(), "") : rest;
+        }
+        return rest;
     }
 
     /**
@@ -90,7 +103,7 @@ final class Narrator {
     }
 
     /** Logs why a round did nothing, if that is new or was not logged for a while. */
-    void cameToNothing(String why, Instant now) {
+    void blocked(String why, Instant now) {
         if (obstacle.isDue(why, now)) {
             log.info("{}", why);
         }

@@ -410,7 +410,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         Optional<Group> last = run.observation().map(Observation::group).filter(group -> isInterrupted());
         if (last.isPresent()) {
             run.narrator()
-                    .cameToNothing(
+                    .blocked(
                             failure.getMessage()
                                     + "; EC2 terminates this instance within two minutes, so this node uses the last answer",
                             run.now());
@@ -424,7 +424,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             Duration confirmAfter = run.policy().confirmAfter();
             if (Duration.between(since, run.now()).compareTo(confirmAfter) < 0) {
                 run.narrator()
-                        .cameToNothing(
+                        .blocked(
                                 failure.getMessage() + "; checking again for " + Describe.duration(confirmAfter)
                                         + ", because the answers of AWS may be delayed",
                                 run.now());

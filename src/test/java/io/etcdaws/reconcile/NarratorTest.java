@@ -8,15 +8,19 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.etcdaws.Samples;
+import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +81,20 @@ class NarratorTest {
     }
 
     @Test
+    void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
+        for (String error : List.of("no route to host", "timed out")) {
+            told.list.clear();
+            narrator.observed(Samples.observation(
+                    T0,
+                    Samples.SELF,
+                    Samples.group(Samples.instance(2)),
+                    DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
+                    Map.of(Samples.address(2), new PeerState.Silent(error))));
+        }
+        assertTold();
+    }
+
+    @Test
     void anotherDecisionIsToldAtOnce() {
         decided(new KeepPeersFile(REASON), 0);
         decided(waitFor("more"), 1);
@@ -88,11 +106,11 @@ class NarratorTest {
     void anObstacleIsToldBesideTheDecisionThatItStandsInTheWayOf() {
         for (int second = 0; second < 10; second++) {
             decided(new KeepPeersFile(REASON), second);
-            narrator.cameToNothing("somebody else is at it", T0.plusSeconds(second));
+            narrator.blocked("somebody else is at it", T0.plusSeconds(second));
         }
         assertTold(KEPT, "somebody else is at it");
-        narrator.cameToNothing("somebody else is at it", T0.plusSeconds(10));
-        narrator.cameToNothing("it is too late", T0.plusSeconds(11));
+        narrator.blocked("somebody else is at it", T0.plusSeconds(10));
+        narrator.blocked("it is too late", T0.plusSeconds(11));
         assertTold(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
     }
 

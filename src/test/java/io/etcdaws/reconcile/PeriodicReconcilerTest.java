@@ -91,7 +91,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void putsTheFileInPlaceFirstAndThenTurnsToTheUpkeep() {
+    void writesThePeersFileBeforeItAppliesPeriodicRules() {
         allServe();
         start(Mode.PERIODIC, THREE_MARKED);
         fileIsRight();
@@ -413,7 +413,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void goesOnWithTheUpkeepWhereItMayNotCompleteTheLaunch() {
+    void continuesIfItMayNotCompleteTheLaunch() {
         converged();
         scannedLater(withSelf("Pending:Wait"));
         groupActions.asked("complete LAUNCHING").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
