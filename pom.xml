@@ -548,17 +548,18 @@
                   <arg value="@${project.basedir}/src/main/packaging/keep.pro"/>
                 </java>
                 <!-- What archives of classes cannot hold. -->
+                <copy file="${project.build.directory}/shrunk.jar" tofile="${project.build.directory}/plain.jar" overwrite="true"/>
                 <property name="tools" refid="maven.plugin.classpath"/>
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg value="-cp"/>
                   <arg value="${tools}"/>
                   <arg file="${project.basedir}/src/main/packaging/PlainLambdas.java"/>
-                  <arg file="${project.build.directory}/shrunk.jar"/>
+                  <arg file="${project.build.directory}/plain.jar"/>
                 </exec>
                 <!-- ProGuard's jar bears the time of the build. -->
                 <zip destfile="${project.build.directory}/etcd-aws.jar" filesonly="true" level="9" modificationtime="${project.build.outputTimestamp}">
-                  <zipfileset src="${project.build.directory}/shrunk.jar" includes="META-INF/MANIFEST.MF"/>
-                  <zipfileset src="${project.build.directory}/shrunk.jar" excludes="META-INF/MANIFEST.MF"/>
+                  <zipfileset src="${project.build.directory}/plain.jar" includes="META-INF/MANIFEST.MF"/>
+                  <zipfileset src="${project.build.directory}/plain.jar" excludes="META-INF/MANIFEST.MF"/>
                   <!-- Licences and notices that differ from the project's own. META-INF/NOTICE says what else applies. -->
                   <zipfileset file="${project.basedir}/LICENSE" prefix="META-INF"/>
                   <zipfileset src="${org.scala-lang:scala-library:jar}" includes="NOTICE" fullpath="META-INF/licenses/scala"/>

@@ -21,6 +21,7 @@ import time
 import urllib.request
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
@@ -28,8 +29,11 @@ from typing import Any
 
 import botocore
 
+from server import Aws
+
 ROOT = Path(__file__).resolve().parents[2]
 JAR = ROOT / "target/etcd-aws.jar"
+SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 LAUNCHER = ROOT / "scripts/etcd-aws"
 PORTS = "2379,2380"
 
@@ -120,11 +124,10 @@ class Lab:
 
     def group(self, size: int) -> list[dict[str, str]]:
         """The instances of a new group in a new AWS, by their order in the peers file."""
-        java = ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{JAR}:{ROOT}/target/test-classes", "io.etcdaws.sandbox.aws.BenchmarkAws"]
-        said = self.start([*java, f"{self.work}/aws.p12", f"127.{self.network}.8", str(size)], stdout=subprocess.PIPE, text=True).stdout
-        self.url = said.readline().strip()
-        keys = ("id", "address", "metadata")
-        return [dict(zip(keys, said.readline().split()), data=tempfile.mkdtemp(dir=self.work)) for _ in range(size)]
+        aws = Aws("benchmark", f"127.{self.network}.8", size)
+        self.stack.callback(aws.stop)
+        self.url = aws.ask(f"https {self.work}/aws.p12 benchmark")
+        return [dict(instance, data=tempfile.mkdtemp(dir=self.work)) for instance in aws.instances]
 
     def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
         """A cluster of these, once all serve."""
@@ -174,17 +177,17 @@ class Lab:
         for file in self.work.glob("etcd-peers*"):
             file.unlink()
 
-    def archive(self, java: str) -> Path:
+    def archive(self, java: str, jar: Path = JAR) -> Path:
         """The class archive of this Java, made at the first question."""
-        path = self.work / f"archive-{Path(java).name}"
+        path = self.work / f"archive-{Path(java).name}-{jar.stem}"
         if not path.exists():
-            environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(JAR), "JVM_ARCHIVE": str(path)}
+            environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
             subprocess.run([LAUNCHER, "--launcher-archive"], check=True, env=environment)
         return path
 
     @contextmanager
-    def program(self, node: dict[str, str], java: str, launcher: Path = LAUNCHER, **more: str) -> Iterator[Program]:
-        address = f"{node['address']}:2378"
+    def program(self, node: dict[str, str], java: str, launcher: Path = LAUNCHER, port: int = 2378, **more: str) -> Iterator[Program]:
+        address = f"{node['address']}:{port}"
         environment = self.environment(node, java, ETCD_AWS_MANAGEMENT_ADDRESS=address, **more)
         with open(self.work / "program.log", "wb") as log:
             process = subprocess.Popen([launcher], env=environment, stdout=log, stderr=log)
@@ -342,40 +345,56 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
         rows += [
             Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", 100, early, "MB", ""),
             Row(f"its growth to round {number:.0f}, JDK {name}", 1.05, late / early, "of that", f"{late:.0f} MB"),
-            Row(f"CPU time of a converged round, 5 peers, JDK {name}", 15, 1000 * used / (number - warm), "ms", "after 200 rounds"),
+            Row(f"CPU time of a converged round, 5 peers, JDK {name}", 6, 1000 * used / (number - warm), "ms", "after 200 rounds"),
         ]
     return rows
 
 
-def launchers_without(lab: Lab, *lists: str) -> dict[str, Path]:
-    """The launcher as it is, and a copy without each option in these of its lists."""
+def launchers_without(lab: Lab, java: str, mode: str) -> dict[str, Path]:
+    """The launcher as it is, and a copy without each thing that makes this mode faster or smaller."""
     text = LAUNCHER.read_text()
-    launchers = {"": LAUNCHER}
-    for name in lists:
-        (whole,) = re.findall(rf"^{name}=\((.*?)\)$", text, re.M | re.S)
+    texts = {
+        "": text,
+        "class archive": text.replace("${JVM_ARCHIVE:-", "${UNSET:-/nowhere"),
+        "all options for native memory": re.sub(r"(?m)^.*(MALLOC_ARENA_MAX|TrimNativeHeapInterval).*$", "", text),
+        "PlainLambdas": text.replace("set -euo pipefail", f"JVM_JAR={SHRUNK} JVM_ARCHIVE={lab.archive(java, SHRUNK)}"),
+    }
+    for whole in re.findall(rf"^(?:common|{mode})=\((.*?)\)$", text, re.M | re.S):
         for option in (line.split("#")[0].strip() for line in whole.strip().splitlines()):
-            launchers[option] = lab.work / f"{name}-{len(launchers)}"
-            launchers[option].write_text(text.replace(whole, whole.replace(option, "")))
-            launchers[option].chmod(0o755)
+            texts[option] = text.replace(whole, whole.replace(option, ""))
+    launchers = {option: Path(tempfile.mkdtemp(dir=lab.work), "launcher") for option in texts}
+    for option, launcher in launchers.items():
+        launcher.write_text(texts[option])
+        launcher.chmod(0o755)
     return launchers
 
 
 def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """What each of the launcher's options saves. An option stays if it saves 5 % in one of its rows."""
+    """What each start-up trick saves. All variants run at the same time, so that other load affects them equally."""
     instances = lab.group(3)
     lab.etcds(instances)
     costs: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
-    quick = {"ETCD_AWS_RECONCILE_INTERVAL": "30ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
+
+    def settings() -> dict[str, str]:
+        times = {"ETCD_AWS_RECONCILE_INTERVAL": "400ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms", "ETCD_AWS_METADATA_TIMEOUT": "30s"}
+        return times | {"ETCD_AWS_ETCD_PROBE_TIMEOUT": "10s", "ETCD_AWS_PEERS_FILE_PATH": f"{tempfile.mkdtemp(dir=lab.work)}/peers"}
+
     for name, java in zip(("17", "25"), javas()):
-        for option, launcher in list(launchers_without(lab, "common", "once").items()) * options.repetitions:
-            lab.forget_last_start()
-            run = measure([str(launcher), "--once"], lab.environment(instances[0], java))
-            costs[f"CPU time of a one-shot, JDK {name}"][option].append(run.cpu)
-        for option, launcher in launchers_without(lab, "common", "periodic").items():
-            with lab.program(instances[0], java, launcher, **quick) as program:
-                rounds, _ = program.await_rounds(200, 600, 1)
+        launchers = launchers_without(lab, java, "once")
+        for _ in range(options.repetitions):
+            with ThreadPoolExecutor(len(launchers)) as pool:
+                runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], java, **settings())) for each in launchers.values()]
+            for option, run in zip(launchers, runs):
+                costs[f"CPU time of a one-shot, JDK {name}"][option].append(run.result().cpu)
+        with ExitStack() as stack:
+            programs = {
+                option: stack.enter_context(lab.program(instances[0], java, launcher, port, **settings()))
+                for port, (option, launcher) in enumerate(launchers_without(lab, java, "periodic").items(), 2400)
+            }
+            programs[""].await_rounds(200, 600, 5)
+            for option, program in programs.items():
                 costs[f"memory of periodic mode, JDK {name}"][option].append(program.resident())
-                costs[f"CPU time of periodic mode, JDK {name}"][option].append(program.cpu() / rounds)
+                costs[f"CPU time of periodic mode, JDK {name}"][option].append(program.cpu() / program.rounds()[0])
     return [
         Row(f"{what}, {option}", 0.95, median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
         for what, by_option in costs.items()

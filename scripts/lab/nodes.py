@@ -21,7 +21,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from server import Server
+from server import Aws, listen, serve
 
 LAB = Path(__file__).resolve().parent
 AWS_ADDRESS, AWS_PORT = "169.254.169.253", 8000
@@ -76,15 +76,15 @@ class Cloud:
         self.machines: dict[str, Machine] = {}
         atexit.register(self.close)
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # as an exit, which leaves no machine behind
-        self.bridge, self.aws = f"{self.prefix}net", f"{self.prefix}aws"
+        self.bridge, self.aws_namespace = f"{self.prefix}net", f"{self.prefix}aws"
         ip(f"netns add {self.bridge}")
         ip(f"-n {self.bridge} link add br0 type bridge")
         ip(f"-n {self.bridge} link set br0 up")
-        self.plug(self.aws, "aws", f"{subnet}.2/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
-        options = f"--host {AWS_ADDRESS} --port {AWS_PORT} --imds-host {METADATA_ADDRESS} --imds-port 80"
-        options += f" --group {group} --cidr {subnet}.0/24 --desired {desired}"
-        self.server = Server(*options.split(), runner=("ip", "netns", "exec", self.aws))
-        self.instances: list[dict[str, Any]] = self.server.ready["group"]["instances"]
+        self.plug(self.aws_namespace, "aws", f"{subnet}.253/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
+        self.aws = Aws(group, subnet, desired)
+        with ThreadPoolExecutor(initializer=enter, initargs=(self.aws_namespace,)) as inside:
+            serve(inside.submit(listen, self.aws.call, AWS_ADDRESS, AWS_PORT).result())
+            serve(inside.submit(listen, self.aws.metadata, METADATA_ADDRESS, 80).result())
 
     def plug(self, namespace: str, link: str, *addresses: str) -> None:
         """Makes a network namespace whose eth0 is at the bridge."""
@@ -96,16 +96,11 @@ class Cloud:
         for address in addresses:
             ip(f"-n {namespace} address add {address} dev eth0")
 
-    def control(self, method: str, path: str, body: Any = None) -> Any:
-        """Asks the control API of aws.py, in its network."""
-        with ThreadPoolExecutor(initializer=enter, initargs=(self.aws,)) as inside:
-            return inside.submit(self.server.control, method, path, body).result()
-
     def aws_cli(self, command: str) -> str:
         """Runs a command line of the AWS CLI against this AWS."""
         settings = [f"AWS_ENDPOINT_URL={AWS_URL}", "AWS_DEFAULT_REGION=us-east-1", "AWS_PAGER="]
         keys = ["AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test"]
-        return run("ip", "netns", "exec", self.aws, "env", *settings, *keys, "bash", "-ec", command)
+        return run("ip", "netns", "exec", self.aws_namespace, "env", *settings, *keys, "bash", "-ec", command)
 
     def boot(self, *instances: dict[str, Any]) -> list[Machine]:
         """Makes the machines of these instances, and boots them at the same time."""
@@ -116,8 +111,8 @@ class Cloud:
         atexit.unregister(self.close)
         for machine in list(self.machines.values()):
             machine.destroy()
-        self.server.stop()
-        for namespace in (self.bridge, self.aws):
+        self.aws.stop()
+        for namespace in (self.bridge, self.aws_namespace):
             run("ip", "netns", "delete", namespace, check=False)
         shutil.rmtree(self.work, ignore_errors=True)
 
@@ -137,7 +132,7 @@ class Machine:
         run("mount", "-t", "overlay", "overlay", "-o", options, self.root)
         cloud.plug(self.namespace, f"v{number}", f"{address}/24")
         # As on EC2, the metadata are on this link, and other networks behind a router. There is none here.
-        ip(f"-n {self.namespace} route add default via {cloud.subnet}.1")
+        ip(f"-n {self.namespace} route add default via {cloud.subnet}.254")
         ip(f"-n {self.namespace} route add 169.254.169.0/24 dev eth0")
         self.boot()
 

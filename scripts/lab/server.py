@@ -1,65 +1,83 @@
-"""A running aws.py, for tests in Python."""
+"""AWS for tests in Python. The sandbox serves Auto Scaling, EC2 and the metadata, and moto serves everything else."""
 
 from __future__ import annotations
 
-import json
+import contextlib
+import http.client
+import logging
+import os
+import re
 import subprocess
-import sys
-import urllib.error
-import urllib.request
+import threading
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import boto3
-from botocore.config import Config
+from moto.server import DomainDispatcherApplication, create_backend_app
+from werkzeug import Request, Response
+from werkzeug.serving import BaseWSGIServer, make_server
 
-AWS = Path(__file__).with_name("aws.py")
-
-
-def request(method: str, url: str, body: Any = None, **headers: str) -> tuple[int, str]:
-    """Sends a request past any proxy; header names have _ for -."""
-    data = json.dumps(body).encode() if body is not None else None
-    named = {name.replace("_", "-"): value for name, value in headers.items()}
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    try:
-        with opener.open(urllib.request.Request(url, data, named, method=method), timeout=20) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as error:
-        with error:
-            return error.code, error.read().decode()
+TARGET = Path(__file__).resolve().parents[2] / "target"
+MOTO = DomainDispatcherApplication(create_backend_app)
+logging.disable(logging.WARNING)
 
 
-class Server:
-    """It ends with this process. What runs it can be a command such as `ip netns exec`."""
+class Aws:
+    """One auto scaling group with its instances. It never scales by itself, and it ends with this process."""
 
-    def __init__(self, *arguments: str, runner: tuple[str, ...] = ()) -> None:
-        command = [*runner, sys.executable, str(AWS), "--with-parent", *arguments]
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        assert self.process.stdout
-        self.ready = json.loads(self.process.stdout.readline())
-        self.url, self.imds_port = self.ready["aws"], self.ready["imdsPort"]
+    def __init__(self, group: str, network: str, desired: int, hooks: bool = False) -> None:
+        classes = f"{os.environ.get('DEPLOY_JAR', TARGET / 'etcd-aws.jar')}:{TARGET}/test-classes"
+        java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classes, "io.etcdaws.sandbox.aws.AwsServer"]
+        self.process = subprocess.Popen([*java, group, network, str(desired)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.url = self.ask("http")
+        self.down = False
+        self.instances: list[dict[str, str]] = []
+        self.ask(f"set-hooks {hooks}")
+        for _ in range(desired):
+            self.launch()
 
     def stop(self) -> None:
-        assert self.process.stdin and self.process.stdout
-        self.process.stdin.close()
-        self.process.wait(60)
-        self.process.stdout.close()
+        self.process.kill()
+        self.process.communicate()
 
-    def control(self, method: str, path: str, body: Any = None) -> Any:
-        """Asks the control API."""
-        status, answer = request(method, f"{self.url}/lab/{path}", body)
-        if status != 200:
-            raise AssertionError(f"{method} {path}: {status} {answer}")
-        return json.loads(answer)
+    def ask(self, command: str) -> str:
+        """Sends one of the commands in AwsServer.java."""
+        print(command, file=self.process.stdin, flush=True)
+        answer = self.process.stdout.readline()
+        assert answer, f"the sandbox's AWS failed at: {command}"
+        return answer.strip()
 
-    def client(self, service: str, **settings: Any) -> Any:
-        keys = {"aws_access_key_id": "AKIATEST", "aws_secret_access_key": "secret"}
-        config = Config(proxies={}, retries={"total_max_attempts": 1}, **settings)
-        return boto3.client(service, region_name="us-east-1", endpoint_url=self.url, config=config, **keys)
+    def launch(self, command: str = "launch") -> dict[str, str]:
+        self.instances.append(dict(zip(("id", "address", "metadata"), self.ask(command).split())))
+        return self.instances[-1]
 
-    def imds_token(self, address: str) -> tuple[int, str]:
-        return request("PUT", f"http://{address}:{self.imds_port}/latest/api/token", X_aws_ec2_metadata_token_ttl_seconds="60")
+    def call(self, request: Request) -> Any:
+        """Answers a call to any service."""
+        if self.down:
+            return Response(status=503)
+        return forward(request, self.url) if service_of(request) in ("autoscaling", "ec2") else MOTO
 
-    def imds(self, address: str, path: str, token: str = "") -> tuple[int, str]:
-        headers = {"X_aws_ec2_metadata_token": token} if token else {}
-        return request("GET", f"http://{address}:{self.imds_port}/latest/{path}", **headers)
+    def metadata(self, request: Request) -> Response:
+        """Answers with the metadata of the instance that asks, as EC2 does."""
+        return forward(request, next(each["metadata"] for each in self.instances if each["address"] == request.remote_addr))
+
+
+def service_of(request: Request) -> str:
+    return "".join(re.findall(r"/([^/]+)/aws4_request", request.headers.get("Authorization", "")))
+
+
+def forward(request: Request, url: str) -> Response:
+    with contextlib.closing(http.client.HTTPConnection(url.removeprefix("http://"), timeout=60)) as connection:
+        connection.request(request.method, request.path, request.get_data(), dict(request.headers))
+        answer = connection.getresponse()
+        return Response(answer.read(), answer.status, [header for header in answer.getheaders() if header[0] not in ("Date", "Server")])
+
+
+def listen(answer: Callable[[Request], Any], address: str = "127.0.0.1", port: int = 0) -> BaseWSGIServer:
+    return make_server(address, port, Request.application(answer), threaded=True)
+
+
+def serve(server: BaseWSGIServer) -> str:
+    """Serves until this process ends, and returns the URL."""
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    return f"http://{server.host}:{server.port}"

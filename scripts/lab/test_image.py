@@ -16,7 +16,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from server import Server
+from server import Aws
 
 ROOT = Path(__file__).resolve().parents[2]
 IMAGE = "localhost/etcd-aws-test"
@@ -53,8 +53,8 @@ class ImageTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.server = Server("--group", "etcd", "--desired", "1", "--cidr", "127.85.0.0/24")
-        cls.addClassCleanup(cls.server.stop)
+        cls.aws = Aws("etcd", "127.85.0", 1)
+        cls.addClassCleanup(cls.aws.stop)
         with tempfile.TemporaryDirectory() as context:
             os.mkdir(f"{context}/target")
             shutil.copy(os.environ["DEPLOY_JAR"], f"{context}/target/etcd-aws.jar")
@@ -76,15 +76,14 @@ class ImageTest(unittest.TestCase):
         self.directory.chmod(0o755)
 
     def once(self, *options: str, code: int = 0) -> str:
-        address = self.server.ready["group"]["instances"][0]["address"]
-        metadata = f"http://{address}:{self.server.imds_port}"
+        metadata = self.aws.instances[0]["metadata"]
         # No health checks: podman runs those through systemd, which need not be there.
         return podman(
             "run", "--rm", "--no-healthcheck", "--read-only", "--read-only-tmpfs=false", "--cap-drop=all",
             "--security-opt=no-new-privileges", "--memory", MEMORY, "--memory-swap", MEMORY,
             "--volume", f"{self.directory}:/etc/sysconfig/",
             "--env", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s",
-            "--env", f"AWS_ENDPOINT_URL={self.server.url}", "--env", f"AWS_EC2_METADATA_SERVICE_ENDPOINT={metadata}",
+            "--env", f"AWS_ENDPOINT_URL={self.aws.url}", "--env", f"AWS_EC2_METADATA_SERVICE_ENDPOINT={metadata}",
             *options, IMAGE, "--once", "--timeout", "180s", code=code,
         )  # fmt: skip
 
@@ -94,7 +93,7 @@ class ImageTest(unittest.TestCase):
         for directory in (self.directory, data):
             os.chown(directory, NOBODY, NOBODY)
         self.once("--volume", f"{data}:/var/lib/etcd", "--env", "ETCD_AWS_ETCD_DATA_DIR=/var/lib/etcd")
-        self.assertEqual(self.server.ready["group"]["instances"][0]["id"], (data / "etcd-aws-instance").read_text().strip())
+        self.assertEqual(self.aws.instances[0]["id"], (data / "etcd-aws-instance").read_text().strip())
         file = self.directory / "etcd-peers"
         self.assertIn("ETCD_INITIAL_CLUSTER_STATE=new", file.read_text())
         self.assertEqual((NOBODY, 0o644), (file.stat().st_uid, stat.S_IMODE(file.stat().st_mode)))

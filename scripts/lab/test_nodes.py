@@ -79,7 +79,7 @@ class Nodes(unittest.TestCase):
         cls.cloud = Cloud(os.environ["DEPLOY_ROOTFS"], GROUP, 3)
         cls.nodes = []
         cls.use_image()
-        cls.nodes += cls.cloud.boot(*cls.cloud.instances[len(cls.nodes) :])
+        cls.nodes += cls.cloud.boot(*cls.cloud.aws.instances[len(cls.nodes) :])
 
     @classmethod
     def use_image(cls) -> None:
@@ -91,7 +91,7 @@ class Nodes(unittest.TestCase):
                 (java / "opt/etcd-aws").mkdir(parents=True)
                 run("cp", "-a", f"{os.environ['JAVA_25']}/", java / "opt/etcd-aws/java")  # as with a bundle
                 cls.cloud.disks = f"{java}:{cls.cloud.rootfs}"
-                cls.nodes = cls.cloud.boot(cls.cloud.instances[0])
+                cls.nodes = cls.cloud.boot(cls.cloud.aws.instances[0])
                 (machine,) = cls.nodes
                 cls.prepare(machine)
                 cls.install_package(machine)
@@ -120,6 +120,9 @@ class Nodes(unittest.TestCase):
                 print("\n".join(line[:240] for line in told[-40:]), file=sys.stderr)
             result.stop()  # the others would go on with a broken cluster
         return answer
+
+    def mark(self) -> str:
+        return self.cloud.aws.ask("tag etcd-aws:cluster-id")
 
     # --- What is done with machines ---
 
@@ -200,7 +203,7 @@ class TakeoverTest(Nodes):
         self.await_healthy(*self.nodes)
         self.assertEqual(before, self.member_ids())
         self.assertIn("before", self.nodes[2].run(*self.etcdctl_command("get", "from")))
-        self.assertIn(cluster, self.cloud.aws_cli("aws autoscaling describe-tags"))
+        self.assertIn(cluster, self.mark())
 
     def await_service(self) -> None:
         wait_until(lambda: all(map(self.is_healthy, self.nodes)), 60, "all members serve")
@@ -373,8 +376,8 @@ class RunbookTest(SecureNodes):
         for machine in lost:
             machine.destroy()
             self.nodes.remove(machine)
-        answers = [self.cloud.control("POST", f"instances/{machine.instance}/terminate", {"replace": True}) for machine in lost]
-        self.nodes += self.cloud.boot(*(answer["replacement"] for answer in answers))
+            self.cloud.aws.ask(f"remove {machine.instance}")
+        self.nodes += self.cloud.boot(*(self.cloud.aws.launch() for _ in lost))
 
     def await_restored(self) -> None:
         """All nodes are members of the restored cluster, which the group's mark names."""
@@ -392,10 +395,6 @@ class RunbookTest(SecureNodes):
         self.run_block(survivor, block("Quorum lost", "restore latest"))
         self.await_restored()
 
-    def mark(self) -> str:
-        told = self.cloud.aws_cli("aws autoscaling describe-tags --output json")
-        return next((tag["Value"] for tag in json.loads(told)["Tags"] if tag["Key"] == "etcd-aws:cluster-id"), "")
-
     def await_refusal(self, node: Machine) -> None:
         """No cluster is formed over one that was."""
         self.await_message(node, "the group has had a cluster, but none of its members answers")
@@ -405,7 +404,7 @@ class RunbookTest(SecureNodes):
         first.run(*self.etcdctl_command("snapshot", "save", "/root/etcd.db"))
         snapshot = Path(self.directory.name) / "etcd.db"
         snapshot.write_bytes((first.root / "root/etcd.db").read_bytes())
-        self.cloud.control("POST", f"groups/{GROUP}", {"tags": {"etcd-aws:cluster-id": "a-cluster-that-was"}})
+        self.cloud.aws.ask("set-tag etcd-aws:cluster-id a-cluster-that-was")
         self.replace(*self.nodes)
         first, *others = self.nodes
         self.install(first, *others)
@@ -436,8 +435,7 @@ class PeriodicTest(SecureNodes):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        hooks = {"launch": "etcd-aws-launch", "terminate": "etcd-aws-terminate"}
-        cls.cloud.control("POST", f"groups/{GROUP}", {"hooks": hooks})
+        cls.cloud.aws.ask("set-hooks true")
 
     def install_command(self, role: str = "") -> list[str]:
         return [*super().install_command(role), "--set", "ETCD_AWS_RECONCILE_INTERVAL=2s"]
@@ -446,11 +444,10 @@ class PeriodicTest(SecureNodes):
         wait_until(lambda: machine.try_run("systemctl", "is-active", "etcd-aws").strip() == "active", 60, "etcd-aws is ready")
 
     def lifecycle(self, machine: Machine) -> str:
-        instances = self.cloud.control("GET", f"groups/{GROUP}")["instances"]
-        return next((i["lifecycle"] for i in instances if i["id"] == machine.instance), "gone")
+        return self.cloud.aws.ask(f"lifecycle {machine.instance}")
 
-    def launch(self, group: str = GROUP) -> Machine:
-        (fresh,) = self.cloud.boot(self.cloud.control("POST", f"groups/{group}/launch"))
+    def launch(self) -> Machine:
+        (fresh,) = self.cloud.boot(self.cloud.aws.launch())
         return fresh
 
     def test_1_threeMachinesFormAClusterAndThePeriodicModeIsReady(self) -> None:
@@ -508,8 +505,7 @@ class PeriodicTest(SecureNodes):
             wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), 30, f"all is well on {node.instance}")
 
     def test_2_aMachineThatIsNoMemberGetsTheEndpointsAndAGatewayThatFollowTheMembers(self) -> None:
-        self.cloud.control("POST", "groups", {"name": "proxies", "cidr": "10.77.0.0/24", "desired": 0})
-        proxy = self.launch("proxies")
+        (proxy,) = self.cloud.boot(self.cloud.aws.launch(f"outsider {self.cloud.subnet}.250"))
         self.prepare(proxy)
         proxy.run(*self.install_command(role="proxy"))
         wait_until(lambda: self.is_healthy(proxy), 60, "the gateway leads to the members")
@@ -529,11 +525,11 @@ class PeriodicTest(SecureNodes):
 
     def test_3_aRebootedMachineComesBackAsTheSameMemberAlsoIfAwsDoesNotAnswer(self) -> None:
         before = self.members(self.nodes[0])
-        self.cloud.control("POST", "outage", {"down": True})
-        self.assertIn("ServiceUnavailable", self.cloud.aws_cli("AWS_MAX_ATTEMPTS=1 aws ec2 describe-instances 2>&1 || true"))
+        self.cloud.aws.down = True
+        self.assertIn("503", self.cloud.aws_cli("AWS_MAX_ATTEMPTS=1 aws ec2 describe-instances 2>&1 || true"))
         self.nodes[1].reboot()
         self.await_healthy(*self.nodes)
-        self.cloud.control("POST", "outage", {"down": False})
+        self.cloud.aws.down = False
         self.assertEqual(before, self.members(self.nodes[0]))
 
     def test_4_aCopiedDiskDoesNotStartAndWithoutTheCopyTheMachineIsGivenANewPlace(self) -> None:
@@ -562,6 +558,8 @@ class PeriodicTest(SecureNodes):
         lost.destroy()
         terminate = block("Replace a node", "terminate-instance-in-auto-scaling-group")
         self.cloud.aws_cli(f"INSTANCE={lost.instance}\n{terminate}")
+        self.assertEqual("Terminating:Wait", self.lifecycle(lost))
+        self.cloud.aws.ask(f"remove {lost.instance}")  # nobody extends its hook, so it expires
         fresh = self.launch()
         self.nodes.append(fresh)
         self.install(fresh)
@@ -575,7 +573,7 @@ class PeriodicTest(SecureNodes):
     def test_7_aNodeThatTheUserDataOfTheTemplateMakesReplacesOneThatEnds(self) -> None:
         leaving = self.nodes.pop(0)
         self.cloud.disks = self.cloud.rootfs  # the operating system and Java alone
-        self.cloud.control("POST", f"instances/{leaving.instance}/retire", {})
+        self.cloud.aws.ask(f"retire {leaving.instance}")
         fresh = self.launch()
         self.nodes.append(fresh)
         disk = BlankDisk()
@@ -606,7 +604,7 @@ class PeriodicTest(SecureNodes):
         events = "aws logs get-log-events --log-group-name /etcd-aws/etcd --log-stream-name audit --query 'events[].message' --output text"
         wait_until(lambda: f'"instance":"{fresh.instance}"' in self.cloud.aws_cli(events), 60, "the audit lines are in CloudWatch Logs")
         self.await_healthy(*self.nodes, seconds=90)
-        wait_until(lambda: self.lifecycle(leaving) == "gone", 60, "the terminate hook is completed")
+        wait_until(lambda: self.lifecycle(leaving) == "Terminating:Proceed", 60, "the terminate hook is completed")
         leaving.destroy()
         wait_until(lambda: self.lifecycle(fresh) == "InService", 30, "the launch hook is completed")
         fresh.run("sh", "-ec", "systemctl stop etcd-aws etcd; umount /var/lib/etcd")

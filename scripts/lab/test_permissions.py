@@ -16,17 +16,27 @@ import sys
 import tempfile
 import time
 import unittest
-import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from botocore.exceptions import ClientError
+import moto.settings
+from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
+from moto.core.exceptions import AccessDeniedError
+from moto.iam import iam_backends
+from moto.iam.access_control import IAMRequest, S3IAMRequest
+from moto.s3.models import s3_backends
+from moto.sts import sts_backends
+from werkzeug import Request, Response
 
-from server import Server
+from server import Aws, forward, listen, serve, service_of
 
 ROOT = Path(__file__).resolve().parents[2]
-ROLE = "etcd-aws-node"  # whose credentials the lab's instance metadata hand out
+IAM = iam_backends[ACCOUNT]["aws"]
+DENIED = {
+    "autoscaling": "<ErrorResponse><Error><Code>AccessDenied</Code><Message>not authorized</Message></Error></ErrorResponse>",
+    "ec2": "<Response><Errors><Error><Code>UnauthorizedOperation</Code><Message>not authorized</Message></Error></Errors></Response>",
+}
 GROUP = "etcd"
 AWS_FAILED = 5
 PATIENCE_SECONDS = 180  # other tests may run beside
@@ -54,8 +64,13 @@ class PermissionsTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.server = Server()
-        cls.addClassCleanup(cls.server.stop)
+        trust = {"Effect": "Allow", "Principal": {"Service": "ec2.amazonaws.com"}, "Action": "sts:AssumeRole"}
+        role = IAM.create_role("node", json.dumps({"Version": "2012-10-17", "Statement": [trust]}), "/", None, "", [], "43200")
+        keys = sts_backends[ACCOUNT]["aws"].assume_role("us-east-1", "instance", role.arn, "", 21600, "")
+        cls.credentials = {"AccessKeyId": keys.access_key_id, "SecretAccessKey": keys.secret_access_key, "Token": keys.session_token}
+        moto.settings.INITIAL_NO_AUTH_ACTION_COUNT = 0
+        # moto rejects the signature of any query with a slash in it. SeaweedFS checks signatures for S3 in SnapshotIT.
+        S3IAMRequest.check_signature = lambda self: None
         # All start from one archive of the program's classes.
         shared = tempfile.TemporaryDirectory()
         cls.addClassCleanup(shared.cleanup)
@@ -66,34 +81,44 @@ class PermissionsTest(unittest.TestCase):
         subprocess.run([ROOT / "scripts/etcd-aws", "--launcher-archive"], env=os.environ | cls.settings, check=True)
 
     def setUp(self) -> None:
-        self.server.control("POST", "reset")
-        group = self.server.control("POST", "groups", {"name": GROUP, "cidr": "127.83.0.0/24", "desired": 1})
-        self.instance, self.address = group["instances"][0]["id"], group["instances"][0]["address"]
+        self.aws = Aws(GROUP, "127.83.0", 1, hooks=True)
+        self.addCleanup(self.aws.stop)
+        (self.instance,) = self.aws.instances
+        self.url, self.metadata_url = serve(listen(self.authorize)), serve(listen(self.metadata))
+        self.called: set[str] = set()
         self.directory = tempfile.TemporaryDirectory()
         self.addCleanup(self.directory.cleanup)
 
     def enforce(self, document: dict[str, Any]) -> None:
-        """From now on only this is allowed, to the instance's role alone."""
+        """From now on, only this policy applies."""
         document = copy.deepcopy(document)
         for statement in document["Statement"]:
             if "s3:" not in str(statement["Action"]):
                 statement["Resource"] = "*"  # moto knows the resources of calls to S3 alone
-        # The lab makes the role when it is first asked for metadata.
-        self.server.imds(self.address, "meta-data/instance-id", self.server.imds_token(self.address)[1])
-        for attempt in range(20):
-            self.enforce_after(1)
-            try:
-                self.server.client("iam").put_role_policy(RoleName=ROLE, PolicyName="etcd-aws", PolicyDocument=json.dumps(document))
-                break
-            except ClientError:  # the program that runs beside has made the one call that was free
-                self.assertLess(attempt, 19)
-        self.enforce_after(0)
+        IAM.put_role_policy("node", "etcd-aws", json.dumps(document))
 
-    def enforce_after(self, calls: int) -> None:
-        headers = {"Content-Type": "application/octet-stream"}
-        request = urllib.request.Request(f"{self.server.url}/moto-api/reset-auth", str(calls).encode(), headers, method="POST")
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=10):
-            pass
+    def metadata(self, request: Request) -> Response:
+        """The instance's metadata, with credentials that moto knows."""
+        answer = forward(request, self.instance["metadata"])
+        if request.path.endswith("security-credentials/node"):
+            answer.set_data(json.dumps(json.loads(answer.data) | self.credentials))
+        return answer
+
+    def authorize(self, request: Request) -> Any:
+        """Lets moto check signature and policy, also for the calls that the sandbox answers."""
+        service = service_of(request)
+        if service == "s3":
+            return self.aws.call(request)
+        body, action = request.get_data(), request.form["Action"]
+        call = IAMRequest(ACCOUNT, request.method, request.path, request.form.to_dict(), body, dict(request.headers), action)
+        call.check_signature()
+        try:
+            call.check_action_permitted("*")
+            return self.aws.call(request)
+        except AccessDeniedError:
+            return Response(DENIED[service], 403, {"x-amzn-RequestId": "1"})
+        finally:
+            self.called.add(f"{service}:{action}")
 
     def run_program(self, *arguments: str, **environment: str) -> tuple[int, str]:
         command = [str(ROOT / "scripts/etcd-aws"), *arguments]
@@ -103,8 +128,8 @@ class PermissionsTest(unittest.TestCase):
     def environment(self, **more: str) -> dict[str, str]:
         kept = {name: value for name, value in os.environ.items() if not name.startswith(("AWS_", "ETCD_AWS", "PROXY"))}
         told = {
-            "AWS_ENDPOINT_URL": self.server.url,
-            "AWS_EC2_METADATA_SERVICE_ENDPOINT": f"http://{self.address}:{self.server.imds_port}",
+            "AWS_ENDPOINT_URL": self.url,
+            "AWS_EC2_METADATA_SERVICE_ENDPOINT": self.metadata_url,
             "ETCD_AWS_PEERS_FILE_PATH": f"{self.directory.name}/etcd-peers",
         }
         return kept | self.settings | told | more
@@ -126,15 +151,11 @@ class PermissionsTest(unittest.TestCase):
             started.callback(end, subprocess.Popen(["bash", "-c", command], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
             yield log
 
-    def called(self) -> set[str]:
-        calls = self.server.control("GET", "calls")
-        return {f"{call['service']}:{call['action']}" for call in calls if call["caller"]}
-
     def test_theOneShotDoesAllItDoesWithItsPolicyAndCallsAllOfIt(self) -> None:
         self.enforce(policy("once"))
         code, log = self.run_program("--once", "--timeout", "180s")
         self.assertEqual(0, code, log)
-        self.assertEqual(actions_of(policy("once")), self.called())
+        self.assertEqual(actions_of(policy("once")), self.called)
 
     def test_eachActionThatIsTakenAwayIsNamedByTheError(self) -> None:
         for what, settings in (("once", {}), ("proxy", {"PROXY_ASG": GROUP})):
@@ -149,30 +170,23 @@ class PermissionsTest(unittest.TestCase):
         self.enforce(policy("proxy"))
         code, log = self.run_program("plan", "--timeout", "20s", PROXY_ASG=GROUP)
         self.assertEqual(0, code, log)
-        self.assertEqual(actions_of(policy("proxy")), self.called())
+        self.assertEqual(actions_of(policy("proxy")), self.called)
 
-    def launch(self) -> None:
-        """The group's only instance waits in its launch hook, and a terminate hook is there."""
-        hooks = {"launch": "etcd-aws-launch", "terminate": "etcd-aws-terminate"}
-        self.server.control("POST", f"groups/{GROUP}", {"hooks": hooks})
-        self.server.control("POST", f"instances/{self.instance}", {"lifecycle": "Pending:Wait"})
-
-    def test_theDaemonDoesAllItDoesWithItsPolicyAndCallsAllOfIt(self) -> None:
-        self.launch()
+    def test_periodicModeDoesAllItDoesWithItsPolicyAndCallsAllOfIt(self) -> None:
         self.enforce(policy("member"))
         with self.program() as log:
-            wait_until(lambda: {"autoscaling:CreateOrUpdateTags", "autoscaling:CompleteLifecycleAction"} <= self.called(), log)
+            wait_until(lambda: {"autoscaling:CreateOrUpdateTags", "autoscaling:CompleteLifecycleAction"} <= self.called, log)
             # The last member cannot leave: the hook is held.
-            self.server.control("POST", f"instances/{self.instance}/retire", {})
-            wait_until(lambda: "autoscaling:RecordLifecycleActionHeartbeat" in self.called(), log)
+            self.aws.ask(f"retire {self.instance['id']}")
+            wait_until(lambda: "autoscaling:RecordLifecycleActionHeartbeat" in self.called, log)
             self.assertIn("AWS allows what was tried", self.run_program("doctor")[1])
-            self.assertEqual(actions_of(policy("member")), self.called())
+            self.assertEqual(actions_of(policy("member")), self.called)
             self.assertNotIn("not authorized", log.read_text())
 
     def test_snapshotsNeedTheirPolicyAndEachActionThatIsTakenAwayIsNamed(self) -> None:
-        s3 = self.server.client("s3", s3={"addressing_style": "path"})
-        s3.create_bucket(Bucket="backups")
-        location = {"ETCD_AWS_SNAPSHOT_LOCATION": "s3://backups/etcd", "ETCD_AWS_SNAPSHOT_ENDPOINT": self.server.url}
+        s3 = s3_backends[ACCOUNT]["aws"]
+        s3.create_bucket("backups", "us-east-1")
+        location = {"ETCD_AWS_SNAPSHOT_LOCATION": "s3://backups/etcd", "ETCD_AWS_SNAPSHOT_ENDPOINT": self.url}
         allowed = policy("member")
         allowed["Statement"] += policy("snapshots", "--bucket", "backups/etcd")["Statement"]
         self.enforce(allowed)
@@ -181,9 +195,8 @@ class PermissionsTest(unittest.TestCase):
             for action, command in steps.items():
                 with self.subTest(action):
                     if command == "prune":  # these are too old to be kept
-                        self.enforce_after(1000)
                         for day in range(1, 9):
-                            s3.put_object(Bucket="backups", Key=f"etcd/{GROUP}/c1/2020-01-0{day}T000000Z.json", Body=b"{}")
+                            s3.put_object("backups", f"etcd/{GROUP}/c1/2020-01-0{day}T000000Z.json", b"{}")
                     self.enforce(without(allowed, action))
                     code, log = self.run_program("snapshot", command, **location)
                     self.assertEqual(AWS_FAILED, code, log)
@@ -197,12 +210,11 @@ class PermissionsTest(unittest.TestCase):
             with self.subTest(action):
                 self.doCleanups()
                 self.setUp()
-                self.launch()
                 self.enforce(without(policy("member"), action))
                 with self.program() as log:
                     if action.endswith("Heartbeat"):
-                        wait_until(lambda: "autoscaling:CompleteLifecycleAction" in self.called(), log)
-                        self.server.control("POST", f"instances/{self.instance}/retire", {})
+                        wait_until(lambda: "autoscaling:CompleteLifecycleAction" in self.called, log)
+                        self.aws.ask(f"retire {self.instance['id']}")
                     wait_until(lambda: action in log.read_text(), log)
 
 

@@ -26,6 +26,7 @@ from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 
 import runbooks
+from server import MOTO, listen, serve
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cloudformation/tests"))
 from test_templates import SUM, Rendering, Template
@@ -475,15 +476,12 @@ class StackTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        command = [sys.executable, "-c", "from moto.server import main; main(['-H', '127.0.0.1', '-p', '5557'])"]
-        cls.moto = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        cls.addClassCleanup(cls.stop)
-        run("curl", "-fsS", "--retry", "99", "--retry-delay", "1", "--retry-connrefused", "http://127.0.0.1:5557/moto-api/")
+        cls.moto = serve(listen(lambda _: MOTO))
 
     def setUp(self) -> None:
-        run("curl", "-fsS", "-X", "POST", "http://127.0.0.1:5557/moto-api/reset")
+        run("curl", "-fsS", "-X", "POST", f"{self.moto}/moto-api/reset")
         self.environment = {
-            "AWS_ENDPOINT_URL": "http://127.0.0.1:5557", "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "",
+            "AWS_ENDPOINT_URL": self.moto, "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "",
             "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
         }  # fmt: skip
         self.directory = tempfile.TemporaryDirectory()
@@ -513,11 +511,6 @@ class StackTest(unittest.TestCase):
             "Parameters:\n  Size: {Type: String, Default: '10.9.0.0/16'}\n"
             "Resources:\n  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: !Ref Size}}\nOutputs:\n  Id: {Value: !Ref Vpc}\n"
         )
-
-    @classmethod
-    def stop(cls) -> None:
-        cls.moto.kill()
-        cls.moto.wait()
 
     def script(self, *arguments: str | Path, code: int = 0, text: str = "") -> str:
         return run(SCRIPTS / arguments[0], *arguments[1:], code=code, text=text, **self.environment)

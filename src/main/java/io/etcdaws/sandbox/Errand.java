@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** A command that an operator runs on a machine, once. */
 final class Errand {
@@ -26,12 +25,9 @@ final class Errand {
      */
     static Errand start(Path directory, Map<String, String> environment, List<String> command, Consumer<String> told) {
         try {
-            ProcessBuilder builder =
-                    new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
-            builder.environment().clear();
-            builder.environment().putAll(environment);
-            Process process = builder.start();
-            process.getOutputStream().close();
+            Process process = ProcessTree.command(directory, environment, command)
+                    .redirectErrorStream(true)
+                    .start();
             Thread reader = new Thread(() -> read(process, told), "errand");
             reader.setDaemon(true);
             reader.start();
@@ -54,17 +50,11 @@ final class Errand {
         return process.isAlive();
     }
 
-    /** Its process and all that this has started. */
     List<Long> pids() {
-        return runs()
-                ? Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                        .map(ProcessHandle::pid)
-                        .toList()
-                : List.of();
+        return ProcessTree.pids(process);
     }
 
     void kill() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        ProcessTree.kill(process);
     }
 }

@@ -4,7 +4,7 @@ import io.etcdaws.sandbox.aws.CloudInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,21 +40,19 @@ final class Machine {
      */
     record Site(EtcdBinary etcd, List<String> java, String apis, Path snapshots, Front.Street street) {}
 
-    /** Does the same as etcd's systemd unit. */
-    private static final String DECIDE_AND_START = "\"$@\" --once && set -a && . ./etcd-peers && exec \"$0\"";
+    private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
     private final Site site;
     private final CloudInstance instance;
     private final Path directory;
     private final String metadata;
-    private final Service program;
-    private final Service etcd;
+    private final NodeServices services;
     private final List<Front> fronts;
     private boolean hangs;
     private @Nullable Errand errand;
 
     /**
-     * Creates a machine that is switched off.
+     * Creates a machine whose services start at the next {@link #supervise}.
      *
      * @param metadata the URL of the instance metadata
      */
@@ -63,8 +61,14 @@ final class Machine {
         this.instance = instance;
         this.directory = Files.createDirectories(directory);
         this.metadata = metadata;
-        this.program = new Service(directory.resolve("etcd-aws.log"));
-        this.etcd = new Service(directory.resolve("etcd.log"));
+        NodeServices.Setup setup = new NodeServices.Setup(
+                directory,
+                environment(),
+                List.of(),
+                command(),
+                List.of(site.etcd().path().toString()));
+        this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
+        services.boot();
         this.fronts = Stream.of(CLIENT_PORT, PEER_PORT)
                 .map(port -> new Front(site.street(), instance.id(), instance.address(), port, port + BEHIND))
                 .toList();
@@ -100,24 +104,19 @@ final class Machine {
     }
 
     int programStarts() {
-        return program.starts();
+        return services.periodic().starts();
     }
 
     List<Long> pids() {
-        return Stream.of(program.pids(), etcd.pids(), errand == null ? List.<Long>of() : errand.pids())
+        return Stream.of(services.pids(), errand == null ? List.<Long>of() : errand.pids())
                 .flatMap(List::stream)
                 .toList();
     }
 
-    /** Starts services that are due, like systemd. */
-    void tend(Instant now) {
-        if (program.isDue(now)) {
-            program.start(directory, environment(), command());
-        }
-        if (etcd.isDue(now)) {
-            etcd.start(directory, environment(), etcdCommand());
-        }
-        boolean runs = etcd.runs();
+    /** Starts the services that are due, and opens etcd's ports while it runs. */
+    void supervise() {
+        services.supervise();
+        boolean runs = services.etcd().runs();
         fronts.forEach(front -> front.follow(runs));
     }
 
@@ -154,19 +153,19 @@ final class Machine {
     }
 
     void killEtcd() {
-        etcd.kill();
+        services.etcd().kill();
         hangs = false;
         fronts.forEach(front -> front.follow(false));
     }
 
     /** Freezes etcd. */
     void hang() {
-        etcd.signal("STOP");
-        hangs = etcd.runs();
+        services.etcd().signal("STOP");
+        hangs = services.etcd().runs();
     }
 
     void resume() {
-        etcd.signal("CONT");
+        services.etcd().signal("CONT");
         hangs = false;
     }
 
@@ -174,25 +173,31 @@ final class Machine {
     void wipe() {
         powerOff();
         Home.delete(data());
-        program.reset();
-        etcd.reset();
+        services.boot();
     }
 
     void powerOff() {
         if (errand != null) {
             errand.kill();
         }
+        services.powerOff();
         killEtcd();
-        program.kill();
     }
 
     List<String> logs(int most) {
-        List<String> lines = new ArrayList<>();
-        lines.add("== " + directory.resolve("etcd-aws.log"));
-        lines.addAll(program.lastLines(most));
-        lines.add("== " + directory.resolve("etcd.log"));
-        lines.addAll(etcd.lastLines(most));
-        return lines;
+        return Stream.of(NodeServices.PROGRAM_LOG, NodeServices.ETCD_LOG)
+                .map(directory::resolve)
+                .flatMap(log -> Stream.concat(Stream.of("== " + log), lastLines(log, most)))
+                .toList();
+    }
+
+    private static Stream<String> lastLines(Path log, int most) {
+        try {
+            List<String> all = Files.readAllLines(log);
+            return all.stream().skip(Math.max(0, all.size() - most));
+        } catch (IOException e) {
+            return Stream.of("cannot read it: " + e.getMessage());
+        }
     }
 
     private Path data() {
@@ -203,13 +208,6 @@ final class Machine {
     private List<String> command() {
         List<String> command = new ArrayList<>(site.java());
         command.add(1, "-Dsandbox.node=" + directory);
-        return command;
-    }
-
-    private List<String> etcdCommand() {
-        List<String> command = new ArrayList<>(
-                List.of("sh", "-c", DECIDE_AND_START, site.etcd().path().toString()));
-        command.addAll(command());
         return command;
     }
 

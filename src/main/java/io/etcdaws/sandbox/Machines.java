@@ -4,7 +4,6 @@ import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,12 +48,12 @@ final class Machines {
     }
 
     /** Starts and stops machines to match the instances. */
-    synchronized void follow(List<CloudInstance> instances, Machine.Site site, Instant now) {
+    synchronized void follow(List<CloudInstance> instances, Machine.Site site) {
         if (closed) {
             return;
         }
         instances.forEach(instance -> follow(instance, site));
-        machines.values().forEach(machine -> machine.tend(now));
+        machines.values().forEach(Machine::supervise);
         home.tell(machines.values().stream()
                 .flatMap(machine -> machine.pids().stream())
                 .toList());

@@ -168,7 +168,7 @@ public final class Sandbox {
         while (true) {
             Instant now = clock.instant();
             cloud.advance();
-            machines.follow(cloud.instances(), site, now);
+            machines.follow(cloud.instances(), site);
             sight = watcher.look(machines.all());
             view.follow(sight, now);
             Optional<Command> command = tellAndTake(now);

@@ -2,115 +2,72 @@ package io.etcdaws.sandbox;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Supplier;
 
-/** A process that is restarted when it ends, like a unit with {@code Restart=always}. */
-final class Service {
-    private static final Duration RESTART = Duration.ofSeconds(3);
-
-    private static final Duration TIME_TO_DIE = Duration.ofSeconds(5);
-
-    private final Path log;
-    private @Nullable Process process;
-    private @Nullable Instant endedAt;
+/** A process that is restarted when it ends, like a unit with {@code Restart=always}. Thread-safe. */
+public final class Service {
+    private final Supplier<ProcessBuilder> command;
+    private final Duration restartPause;
+    private Instant due = Instant.MIN;
+    private Optional<Process> process = Optional.empty();
+    private boolean enabled;
     private int starts;
 
-    Service(Path log) {
-        this.log = log;
+    Service(Supplier<ProcessBuilder> command, Duration restartPause) {
+        this.command = command;
+        this.restartPause = restartPause;
     }
 
-    boolean runs() {
-        return process != null && process.isAlive();
+    public synchronized void enable() {
+        enabled = true;
+        due = Instant.MIN;
     }
 
-    /** Includes child processes. */
-    List<Long> pids() {
-        return process != null && process.isAlive()
-                ? Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                        .map(ProcessHandle::pid)
-                        .toList()
-                : List.of();
+    /** Ends the restarts. Returns the last process, which may still run. */
+    public synchronized Optional<Process> disable() {
+        enabled = false;
+        return process;
     }
 
-    int starts() {
-        return starts;
-    }
-
-    boolean isDue(Instant now) {
+    synchronized void startIfDue() {
         if (runs()) {
-            return false;
+            due = Instant.now().plus(restartPause);
+        } else if (enabled && !Instant.now().isBefore(due)) {
+            start();
         }
-        if (process != null && endedAt == null) {
-            endedAt = now;
-        }
-        return endedAt == null || !now.isBefore(endedAt.plus(RESTART));
     }
 
-    /** Only with the given environment. */
-    void start(Path directory, Map<String, String> environment, List<String> command) {
+    private void start() {
         try {
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            builder.environment().clear();
-            builder.environment().putAll(environment);
-            process = builder.start();
-            starts++;
-            endedAt = null;
+            process = Optional.of(command.get().start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        starts++;
+        due = Instant.now().plus(restartPause);
     }
 
-    void signal(String signal) {
-        pids().forEach(pid -> {
-            try {
-                new ProcessBuilder("kill", "-" + signal, pid.toString()).start().waitFor();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+    synchronized boolean runs() {
+        return process.filter(Process::isAlive).isPresent();
     }
 
-    /** Returns when the process has ended. */
-    void kill() {
-        if (process == null) {
-            return;
-        }
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        try {
-            process.waitFor(TIME_TO_DIE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    synchronized List<Long> pids() {
+        return process.map(ProcessTree::pids).orElse(List.of());
     }
 
-    /** Starts it without a pause next time. */
-    void reset() {
-        process = null;
-        endedAt = null;
+    public synchronized int starts() {
+        return starts;
     }
 
-    List<String> lastLines(int most) {
-        try (Stream<String> lines = Files.lines(log)) {
-            List<String> all = lines.toList();
-            return all.subList(Math.max(0, all.size() - most), all.size());
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
-        }
+    public void signal(String signal) {
+        ProcessTree.signal(signal, pids());
+    }
+
+    public synchronized void kill() {
+        process.ifPresent(ProcessTree::kill);
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.it;
 
 import io.etcdaws.it.Firewall.Cut;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.sandbox.NodeServices;
 import io.etcdaws.sandbox.aws.Outage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,7 +142,7 @@ final class Faults {
     void make(Fault fault, LabNode node) {
         live.recorder().remark(fault + " " + node.id());
         made.merge(fault, 1, Integer::sum);
-        SupervisedNode machine = node.machine();
+        NodeServices machine = node.machine();
         switch (fault) {
             case TERMINATED -> {
                 live.terminate(node);
@@ -164,31 +165,34 @@ final class Faults {
             case DISK_WIPED -> {
                 live.mayLeave(node.id());
                 wiped.add(node.id());
-                machine.loseDisk();
+                machine.powerOff();
+                node.wipeData();
+                machine.boot();
             }
             case REBOOTED -> {
-                machine.reboot();
+                machine.powerOff();
+                machine.boot();
                 passes(node.id(), () -> {});
             }
             case HUNG -> {
-                machine.freeze();
-                passes(node.id(), machine::thaw);
+                machine.signal("STOP");
+                passes(node.id(), () -> machine.signal("CONT"));
             }
             case CUT_OFF_INBOUND -> cutOff(node, Cut.INBOUND);
             case CUT_OFF_OUTBOUND -> cutOff(node, Cut.OUTBOUND);
             case CUT_OFF -> cutOff(node, Cut.BOTH);
             case ETCD_KILLED -> machine.etcd().kill();
-            case PROGRAM_KILLED -> machine.program().kill();
+            case PROGRAM_KILLED -> machine.periodic().kill();
             case PROGRAM_HUNG -> {
-                machine.program().signal("STOP");
-                passes("", () -> machine.program().signal("CONT"));
+                machine.periodic().signal("STOP");
+                passes("", () -> machine.periodic().signal("CONT"));
             }
             case QUORUM_LOST -> {
-                List<SupervisedNode> lost = withOthers(node, live.running().size() / 2 + 1)
+                List<NodeServices> lost = withOthers(node, live.running().size() / 2 + 1)
                         .map(LabNode::machine)
                         .toList();
-                lost.forEach(SupervisedNode::powerOff);
-                passes("", () -> lost.forEach(SupervisedNode::boot));
+                lost.forEach(NodeServices::powerOff);
+                passes("", () -> lost.forEach(NodeServices::boot));
             }
             case AWS_THROTTLES -> breakAws(action -> Outage.THROTTLED);
             case AWS_FAILS -> breakAws(action -> Outage.SERVER_ERROR);

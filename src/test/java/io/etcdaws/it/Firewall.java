@@ -24,7 +24,7 @@ final class Firewall {
     }
 
     /** Test processes run side by side: each has chains of its own. */
-    private static final String CHAIN = "etcd-aws-" + LabGroup.network().replace(".", "-");
+    private static final String CHAIN = "etcd-aws-" + Tools.network().replace(".", "-");
 
     private static final List<String> TABLES = List.of("filter", "mangle");
     private static final Map<LabNode, List<String>> CUTS = new LinkedHashMap<>();
@@ -44,11 +44,10 @@ final class Firewall {
             iptables(table, "-N " + CHAIN);
             iptables(table, "-I OUTPUT -j " + CHAIN);
         }
-        Runtime.getRuntime().addShutdownHook(new Thread(Firewall::remove, "end-of-firewall"));
     }
 
     /** Removes what this run, or an earlier one that was killed, has made. */
-    private static void remove() {
+    static void remove() {
         for (String table : TABLES) {
             tryIptables(table, "-D OUTPUT -j " + CHAIN);
             tryIptables(table, "-F " + CHAIN);

@@ -25,10 +25,6 @@ import org.junit.jupiter.api.Assertions;
 final class LabGroup {
     private static final AtomicInteger NUMBERS = new AtomicInteger(1);
 
-    /** Test classes run side by side in processes of their own: each has its /16 of loopback addresses. */
-    private static final String NETWORK = "127."
-            + (Integer.parseInt(Tools.property("lab.network")) + Integer.parseInt(Tools.property("lab.fork"))) + ".";
-
     private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
     static {
@@ -44,15 +40,10 @@ final class LabGroup {
     private final List<String> etcdFlags;
     private final List<LabNode> nodes = new CopyOnWriteArrayList<>();
 
-    /** The beginning of all addresses of this test process, such as {@code 127.101.}. */
-    static String network() {
-        return NETWORK;
-    }
-
     /** A group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
     LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
-        this.cloud = new Cloud("etcd-" + number, NETWORK + number, desired, InstantSource.system());
+        this.cloud = new Cloud("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
         this.aws = EmulatedAws.of(SYSTEM, cloud);
         this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;

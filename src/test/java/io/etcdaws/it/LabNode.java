@@ -3,6 +3,8 @@ package io.etcdaws.it;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.NodeServices;
+import io.etcdaws.sandbox.ProcessTree;
 import io.etcdaws.sandbox.aws.Cloud;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,10 +25,6 @@ final class LabNode {
     /** The program itself ends after 5 minutes, whatever it waits for. It waits longer on a busy machine. */
     static final Duration LIMIT = Duration.ofMinutes(6);
 
-    /** What {@code ExecStartPre=} and {@code ExecStart=} of etcd's unit do: decide, then start with the file that is there now. */
-    private static final String DECIDE_AND_START =
-            "set -e; log=$1 file=$2; shift 2; \"$@\" --once 2>\"$log\"; set -a; . \"$file\"; exec $ETCD";
-
     private final Cloud cloud;
     private final String id;
     private final String address;
@@ -35,12 +33,12 @@ final class LabNode {
     private final List<String> etcdFlags;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private String scheme = "http";
-    private List<String> periodicArguments = List.of();
+    private List<String> serviceArguments = List.of();
     private List<String> namespace = List.of();
-    private String etcdPrefix = "";
+    private List<String> etcdPrefix = List.of();
     private @Nullable Process etcd;
     private int runs;
-    private final SupervisedNode machine;
+    private final NodeServices machine;
 
     LabNode(Cloud cloud, String id, String address, Path directory, Etcd version, List<String> etcdFlags) {
         this.cloud = cloud;
@@ -54,7 +52,9 @@ final class LabNode {
         // A new cluster is formed sooner than by default.
         variables.put("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "1s");
         variables.put("ETCD_AWS_AWS_SCAN_MAX_AGE", "500ms");
-        machine = new SupervisedNode(this);
+        machine = NodeServices.of(this::setup, Duration.ofSeconds(1));
+        this.directory.toFile().mkdirs();
+        Processes.supervise(machine);
     }
 
     String id() {
@@ -101,15 +101,15 @@ final class LabNode {
         return with("ETCD_AWS_ETCD_DATA_DIR", dataDirectory().toString());
     }
 
-    /** Gives the program in its periodic mode these arguments. */
+    /** Gives these arguments to etcd-aws when it runs as a service. */
     LabNode withArguments(String... arguments) {
-        periodicArguments = List.of(arguments);
+        serviceArguments = List.of(arguments);
         return this;
     }
 
     /** A member that somebody has set up by hand. Its unit sets the member's name after it has read the peers file. */
     void setUpByHand(String name, String peerUrl) {
-        etcdPrefix = "env ETCD_NAME=" + name + " ";
+        etcdPrefix = List.of("env", "ETCD_NAME=" + name);
         etcdFlags.add("--initial-advertise-peer-urls=" + peerUrl);
     }
 
@@ -134,10 +134,8 @@ final class LabNode {
     }
 
     private Running start(List<String> program, String... arguments) {
-        List<String> command = new ArrayList<>(program);
-        command.addAll(List.of(arguments));
         runs++;
-        return Processes.start(directory, "run-" + runs, variables, command);
+        return Processes.start(directory, "run-" + runs, variables, concat(program, List.of(arguments)));
     }
 
     /** Runs the jar with these arguments to its end. */
@@ -168,7 +166,6 @@ final class LabNode {
     /** Puts a peers file in place that the program has not written. */
     void givePeers(String file) {
         try {
-            Files.createDirectories(directory);
             Files.writeString(peersFile(), file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -185,22 +182,6 @@ final class LabNode {
         etcd = Processes.start(directory, "etcd", environment, etcdCommand()).process();
     }
 
-    /** Decides whether etcd may start, and if so becomes that etcd: as its unit does at every start. */
-    Running decideAndStartEtcd(int number) {
-        Map<String, String> environment = new LinkedHashMap<>(variables);
-        environment.put("ETCD", etcdPrefix + String.join(" ", etcdCommand()));
-        List<String> command = machinePrefix();
-        command.addAll(List.of("sh", "-c", DECIDE_AND_START, "etcd"));
-        command.addAll(List.of(decisionLog(number).toString(), peersFile().toString()));
-        command.addAll(Tools.runJar());
-        return Processes.start(directory, "etcd-" + number, environment, command);
-    }
-
-    /** What the program said when it decided about that start of etcd. */
-    Path decisionLog(int number) {
-        return directory.resolve("decision-" + number);
-    }
-
     private List<String> etcdCommand() {
         List<String> command = new ArrayList<>(List.of(
                 version.binary("etcd"),
@@ -215,23 +196,24 @@ final class LabNode {
         return command;
     }
 
-    /** Starts the program in its periodic mode. */
-    Running startPeriodic(int number) {
-        List<String> command = machinePrefix();
-        command.addAll(Tools.runJar());
-        command.addAll(periodicArguments);
-        return Processes.start(directory, "program-" + number, variables, command);
+    /** The services run with a group id of their own, by which {@link Firewall} knows their packets. */
+    private NodeServices.Setup setup() {
+        Firewall.mark(this);
+        List<String> asGroup =
+                List.of("setpriv", "--regid", Long.toString(Firewall.groupId(this)), "--clear-groups", "--");
+        return new NodeServices.Setup(
+                directory,
+                variables,
+                concat(namespace, asGroup),
+                concat(Tools.runJar(), serviceArguments),
+                concat(etcdPrefix, etcdCommand()));
     }
 
-    /** The beginning of a command that runs as one of the machine's own: {@link Firewall} knows it by its group id. */
-    private List<String> machinePrefix() {
-        List<String> prefix = new ArrayList<>(namespace);
-        prefix.addAll(List.of("setpriv", "--regid", Long.toString(Firewall.groupId(this)), "--clear-groups", "--"));
-        return prefix;
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /** This node as a machine: the program in its periodic mode and etcd, both under a supervisor. */
-    SupervisedNode machine() {
+    NodeServices machine() {
         return machine;
     }
 
@@ -254,7 +236,7 @@ final class LabNode {
     /** Kills etcd as a lost machine does; its port then refuses. */
     void killEtcd() {
         if (etcd != null) {
-            Processes.kill(etcd);
+            ProcessTree.kill(etcd);
         }
     }
 

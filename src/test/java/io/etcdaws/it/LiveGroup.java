@@ -7,9 +7,6 @@ import io.etcdaws.it.ProgramLogs.Audited;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.sandbox.aws.EmulatedAws;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,11 +49,6 @@ final class LiveGroup {
         this.group = group;
         this.setUp = setUp;
         group.nodes().forEach(this::prepare);
-        try {
-            Files.createDirectories(group.node(0).directory());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
         recorder = new Recorder(() -> running, group.node(0).directory().resolveSibling(group.name() + "-timeline"));
         writer = new Writer(() -> running);
     }
@@ -83,6 +75,7 @@ final class LiveGroup {
         recorder.remark("on: " + node.id());
         running.add(node);
         node.machine().boot();
+        node.machine().supervise();
     }
 
     /** A new instance of the group that boots. */

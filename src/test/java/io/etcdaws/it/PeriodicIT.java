@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.sandbox.aws.Outage;
 import io.etcdaws.snapshot.DirectoryStore;
@@ -144,7 +143,7 @@ class PeriodicIT extends SharedGroupTest {
     @Test
     void aChangedConfigurationIsUsedAndAWrongOneRefused() throws IOException {
         LabNode node = live().follower();
-        int starts = node.machine().program().runs().size();
+        int starts = node.machine().periodic().starts();
         Path backups = directory.resolve("backups");
 
         configure("etcd-aws.snapshot { location = \"" + backups.toUri() + "\", interval = 5s }\n");
@@ -160,9 +159,9 @@ class PeriodicIT extends SharedGroupTest {
         awaitStatus(node, "/health/ready", 200);
 
         configure("");
-        node.machine().program().signal("HUP");
+        node.machine().periodic().signal("HUP");
         Awaitility.await("the problem to be over").until(() -> !status(node).has("configurationProblem"));
-        assertEquals(starts, node.machine().program().runs().size(), "it was not restarted");
+        assertEquals(starts, node.machine().periodic().starts(), "it was not restarted");
     }
 
     // Changes that somebody makes by hand.
@@ -291,9 +290,11 @@ class PeriodicIT extends SharedGroupTest {
     private void stopAtAnyMomentWithin(Duration period, LabNode node) throws IOException {
         Pauses.sleep(Duration.ofMillis(moments.nextLong(period.toMillis())));
         live().recorder().remark("SIGTERM: " + node.id());
-        Result result = node.machine().program().stop(LONGEST_STOP);
+        Process stopped = node.machine().periodic().disable().orElseThrow();
+        stopped.destroy();
+        Awaitility.await("periodic mode to end").atMost(LONGEST_STOP).until(() -> !stopped.isAlive());
         // A Java that was told to end before it had come to the program ends by the signal.
-        assertTrue(Set.of(0, 143).contains(result.exitCode()), result::toString);
+        assertTrue(Set.of(0, 143).contains(stopped.exitValue()), stopped::toString);
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
         try (Stream<Path> files = Files.list(node.directory())) {
             assertEquals(
@@ -302,6 +303,7 @@ class PeriodicIT extends SharedGroupTest {
                             .filter(name -> name.contains("etcd-peers"))
                             .toList()));
         }
-        node.machine().program().up();
+        node.machine().periodic().enable();
+        node.machine().supervise();
     }
 }

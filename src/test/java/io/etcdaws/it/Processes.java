@@ -1,31 +1,47 @@
 package io.etcdaws.it;
 
+import io.etcdaws.sandbox.NodeServices;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** Runs programs. */
 final class Processes {
-    /** All that was started: tests that are interrupted must not leave etcds on the addresses of the next. */
-    private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
+    private static final Timer SUPERVISOR = new Timer("supervisor", true);
 
     static {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> STARTED.forEach(Process::destroyForcibly), "end-of-all-processes"));
+        Runtime.getRuntime().addShutdownHook(new Thread(Processes::cleanUp));
     }
 
     private Processes() {}
+
+    /** An interrupted run must not leave etcds or firewall rules on the addresses of the next one. */
+    private static void cleanUp() {
+        SUPERVISOR.cancel();
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Firewall.remove();
+    }
+
+    /** Keeps the enabled services of a node running. */
+    static void supervise(NodeServices services) {
+        TimerTask task = new TimerTask() {
+            @Override
+            public void run() {
+                services.supervise();
+            }
+        };
+        SUPERVISOR.schedule(task, 0, 100);
+    }
 
     /** How a program ended. */
     record Result(int exitCode, String stdout, String stderr, Duration took) {
@@ -51,7 +67,7 @@ final class Processes {
             try {
                 if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                     // A Java program tells on its standard output what its threads are at.
-                    signal("QUIT", List.of(process.pid()));
+                    ProcessTree.signal("QUIT", List.of(process.pid()));
                     process.waitFor(1, TimeUnit.SECONDS);
                     process.destroyForcibly();
                     throw new AssertionError("did not end within " + limit + "\nstdout:\n" + Files.readString(stdout)
@@ -75,16 +91,11 @@ final class Processes {
             Files.createDirectories(directory);
             Path stdout = directory.resolve(name + ".stdout");
             Path stderr = directory.resolve(name + ".stderr");
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectOutput(stdout.toFile())
-                    .redirectError(stderr.toFile());
-            String path = System.getenv("PATH");
-            builder.environment().clear();
-            builder.environment().put("PATH", path == null ? "/usr/bin:/bin" : path);
-            builder.environment().putAll(environment);
-            Process process = builder.start();
-            STARTED.add(process);
+            ProcessBuilder builder = ProcessTree.command(directory, environment, command);
+            builder.environment().putIfAbsent("PATH", System.getenv("PATH"));
+            Process process = builder.redirectOutput(stdout.toFile())
+                    .redirectError(stderr.toFile())
+                    .start();
             return new Running(process, stdout, stderr, System.nanoTime());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -103,26 +114,6 @@ final class Processes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
-        }
-    }
-
-    /**
-     * SIGKILL, and waits for the end. Not by {@code onExit}: asked of a process that has long ended, that waits for whoever has
-     * its number now.
-     */
-    static void kill(Process process) {
-        process.destroyForcibly();
-        try {
-            process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Sends a signal, such as {@code STOP}, to all of these at once; whoever has ended already is passed over. */
-    static void signal(String signal, Collection<Long> pids) {
-        if (!pids.isEmpty()) {
-            tell("kill -" + signal + " " + pids.stream().map(String::valueOf).collect(Collectors.joining(" ")));
         }
     }
 

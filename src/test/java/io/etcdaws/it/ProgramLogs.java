@@ -2,6 +2,7 @@ package io.etcdaws.it;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.etcdaws.sandbox.NodeServices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +11,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** What the program has told of itself in its log, of which each line is an object. */
 final class ProgramLogs {
@@ -56,7 +55,8 @@ final class ProgramLogs {
                 line.get("message").getAsString());
     }
 
-    private static String read(Path log) {
+    private static String read(LabNode node) {
+        Path log = node.directory().resolve(NodeServices.PROGRAM_LOG);
         try {
             return Files.exists(log) ? Files.readString(log, StandardCharsets.UTF_8) : "";
         } catch (IOException e) {
@@ -64,29 +64,21 @@ final class ProgramLogs {
         }
     }
 
-    /**
-     * All lines of a node's program, of all its runs in either mode, but for the half line that a killed process leaves, and for
-     * what Java 25 says itself if it is told to end before it has come to the program.
-     */
+    /** All complete lines of both modes, except what Java 25 prints if it is stopped while it starts. */
     static List<Line> lines(LabNode node) {
-        return logs(node)
-                .map(ProgramLogs::read)
-                .flatMap(log -> log.substring(0, log.lastIndexOf('\n') + 1).lines())
+        String log = read(node);
+        return log.substring(0, log.lastIndexOf('\n') + 1)
+                .lines()
                 .filter(line -> !line.startsWith("Runtime.exit(143)"))
+                // A killed process may leave half a line before the next one.
+                .map(line -> line.substring(Math.max(0, line.lastIndexOf("{\"time\":"))))
                 .map(ProgramLogs::parse)
                 .toList();
     }
 
     /** Whether a node's program has said this in any of its runs. */
     static boolean said(LabNode node, String words) {
-        return logs(node).anyMatch(log -> read(log).contains(words));
-    }
-
-    private static Stream<Path> logs(LabNode node) {
-        int starts = node.machine().etcd().runs().size();
-        return Stream.concat(
-                node.machine().program().logs().stream(),
-                IntStream.rangeClosed(1, starts).mapToObj(node::decisionLog));
+        return read(node).contains(words);
     }
 
     /** All membership changes that these nodes have recorded, the oldest first. */

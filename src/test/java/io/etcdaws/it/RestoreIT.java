@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ class RestoreIT extends WholeProgramTest {
         Awaitility.await(said)
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> !run.process().isAlive() || read(run.stdout()).contains(said));
-        Processes.kill(run.process());
+        ProcessTree.kill(run.process());
     }
 
     private static String read(Path file) throws IOException {

@@ -25,7 +25,7 @@ final class S3Server {
     private static final int PORT = 8333;
 
     /** One that no node has, so that the server's many ports are free. */
-    private static final String ADDRESS = LabGroup.network() + "255.1";
+    private static final String ADDRESS = Tools.network() + "255.1";
 
     static final String URL = "http://" + ADDRESS + ":" + PORT;
 
@@ -51,7 +51,7 @@ final class S3Server {
                         "-s3.config=" + users));
         Awaitility.await("the S3 server").until(S3Server::listens);
         String s3api = "env AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 "
-                + Path.of(Tools.python()).resolveSibling("aws") + " --endpoint-url " + URL + " s3api ";
+                + Path.of(Tools.required("LAB_PYTHON")).resolveSibling("aws") + " --endpoint-url " + URL + " s3api ";
         Processes.run(directory, s3api + "create-bucket --object-lock-enabled-for-bucket --bucket " + BUCKET);
         String rule = "{\"DefaultRetention\":{\"Mode\":\"COMPLIANCE\",\"Days\":1}}";
         String lock = "{\"ObjectLockEnabled\":\"Enabled\",\"Rule\":" + rule + "}";

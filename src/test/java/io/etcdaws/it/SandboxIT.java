@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class SandboxIT {
         for (String signal : List.of("INT", "KILL")) {
             Running sandbox = start("--nodes", "1");
             await().atMost(LIMIT).until(() -> Files.readString(sandbox.stdout()).contains("is the leader"));
-            Processes.signal(signal, List.of(sandbox.process().pid()));
+            ProcessTree.signal(signal, List.of(sandbox.process().pid()));
             Result result = sandbox.await(Duration.ofSeconds(30));
             assertEquals(signal.equals("INT") ? 130 : 137, result.exitCode(), result::toString);
             await().atMost(Duration.ofSeconds(30)).untilAsserted(this::assertNothingIsLeft);

@@ -25,8 +25,9 @@ final class Tools {
         }
     }
 
-    static String python() {
-        return required("LAB_PYTHON");
+    /** The /16 of loopback addresses of this test process, such as {@code 127.101.}. Several run side by side. */
+    static String network() {
+        return "127." + (Integer.parseInt(property("lab.network")) + Integer.parseInt(property("lab.fork"))) + ".";
     }
 
     /** The packed jar, which is what is tested. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.ProcessTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
@@ -48,7 +49,7 @@ abstract class WholeProgramTest {
                             .anyMatch(line -> line.contains("waiting ") && line.contains(forWhat)));
             assertTrue(run.process().isAlive());
         } finally {
-            Processes.kill(run.process());
+            ProcessTree.kill(run.process());
         }
         assertFalse(Files.exists(node.peersFile()));
     }

@@ -134,7 +134,6 @@ class WhoseDataIT extends WholeProgramTest {
         original.killEtcd();
         original.knowingItsData().onceSucceeds();
         LabNode copy = group.launch().knowingItsData();
-        Processes.run(directory, "mkdir " + copy.directory());
         Processes.run(directory, "cp -a " + original.dataDirectory() + " " + copy.dataDirectory());
         String refusal = "was copied from instance " + original.id();
 

@@ -63,7 +63,7 @@ final class AutoScalingApi {
                 cloud.complete(
                         hookName(query),
                         query.required("InstanceId"),
-                        query.required("LifecycleActionResult").equals("CONTINUE"));
+                        proceeds(query.required("LifecycleActionResult")));
             case "RecordLifecycleActionHeartbeat" -> cloud.heartbeat(hookName(query), query.required("InstanceId"));
             case "SetDesiredCapacity" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
@@ -80,6 +80,13 @@ final class AutoScalingApi {
                         "InvalidAction", "The sandbox's Auto Scaling has no action '" + query.action() + "'.");
         }
         return "";
+    }
+
+    private static boolean proceeds(String result) {
+        if (!List.of("CONTINUE", "ABANDON").contains(result)) {
+            throw Refusal.validation("Lifecycle action result " + result + " is invalid");
+        }
+        return result.equals("CONTINUE");
     }
 
     private void setTag(Query tag) {

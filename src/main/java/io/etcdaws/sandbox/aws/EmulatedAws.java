@@ -115,7 +115,7 @@ public final class EmulatedAws {
 
     /** Uses a free port and returns the URL. */
     public CompletionStage<String> serveMetadata(CloudInstance instance) {
-        return server(instance.address())
+        return server("127.0.0.1")
                 .bind((HttpRequest request) -> metadata(instance, request))
                 .thenApply(binding -> {
                     metadata.put(instance.id(), binding);
@@ -217,6 +217,9 @@ public final class EmulatedAws {
                 yield plain(200, document.toString());
             }
             case "/latest/meta-data/autoscaling/target-lifecycle-state" -> plain(200, instance.target());
+            case "/latest/meta-data/instance-id" -> plain(200, instance.id());
+            case "/latest/meta-data/placement/region" -> plain(200, Cloud.REGION);
+            case "/latest/meta-data/services/domain" -> plain(200, "amazonaws.com");
             case ROLES -> plain(200, "node");
             case ROLES + "node" -> {
                 JsonObject credentials = new JsonObject();

@@ -22,7 +22,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 
-/** Instances and their metadata. {@code SandboxAwsIT} compares the answers of the APIs with those of another emulation. */
+/** Instances and their metadata. {@code test_sandbox.py} compares the answers of the APIs with those of moto. */
 class EmulatedAwsTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =

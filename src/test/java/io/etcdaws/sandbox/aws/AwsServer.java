@@ -1,0 +1,71 @@
+package io.etcdaws.sandbox.aws;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.slf4j.LoggerFactory;
+
+/** Runs the sandbox's AWS for {@code scripts/lab/server.py}. Answers each line of standard input with one line. */
+record AwsServer(Cloud cloud, EmulatedAws aws) {
+    /**
+     * Serves until standard input ends.
+     *
+     * @param arguments the group's name, its network such as {@code 127.160.8}, and its desired capacity
+     */
+    public static void main(String[] arguments) throws IOException, GeneralSecurityException {
+        LoggerFactory.getILoggerFactory(); // before Pekko's threads use it
+        Cloud cloud = new Cloud(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "aws");
+        AwsServer server = new AwsServer(cloud, EmulatedAws.of(system, cloud));
+        try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                System.out.println(server.answer(line.split(" ", -1)));
+            }
+        } finally {
+            system.terminate();
+        }
+    }
+
+    private String answer(String[] words) throws IOException, GeneralSecurityException {
+        return switch (words[0]) {
+            case "http" -> aws.serveApis("127.0.0.1").toCompletableFuture().join();
+            case "https" ->
+                "https://127.0.0.1:"
+                        + aws.serveApis("127.0.0.1", Path.of(words[1]), words[2])
+                                .toCompletableFuture()
+                                .join();
+            case "launch" -> serve(cloud.add());
+            case "outsider" ->
+                serve(new CloudInstance(250, words[1], "us-east-1a", "InService", "running", Instant.now()));
+            case "lifecycle" -> cloud.find(words[1]).orElseThrow().lifecycle();
+            case "tag" -> cloud.tags().getOrDefault(words[1], "");
+            default -> change(words);
+        };
+    }
+
+    private String change(String[] words) {
+        switch (words[0]) {
+            case "set-hooks" -> cloud.setHooks(Boolean.parseBoolean(words[1]));
+            case "set-tag" -> cloud.tag(words[1], words[2]);
+            case "retire" -> cloud.retire(words[1]);
+            case "remove" -> cloud.remove(words[1]);
+            default -> throw new IllegalArgumentException("unknown command " + words[0]);
+        }
+        return "done";
+    }
+
+    private String serve(CloudInstance instance) {
+        return String.join(
+                " ",
+                instance.id(),
+                instance.address(),
+                aws.serveMetadata(instance).toCompletableFuture().join());
+    }
+}
