@@ -23,7 +23,7 @@ RUN /opt/etcd-aws/java/bin/keytool -genkeypair -keyalg EC -alias rehearsal -dnam
             -XX:+UseSerialGC -Xlog:disable -cp /opt/etcd-aws/etcd-aws.jar io.etcdaws.cli.Rehearsal /tmp/keys \
             >/tmp/rehearsal.log 2>&1 \
         || { cat /tmp/rehearsal.log >&2; exit 1; }; }
-# What asks the daemon whether it lives: the image has no curl.
+# The health check, because the image has no curl.
 RUN mkdir -p /source \
     && printf '%s\n' \
         'import java.net.HttpURLConnection;' \
@@ -49,9 +49,9 @@ LABEL org.opencontainers.image.title="etcd-aws" \
 COPY --from=runtime /opt/etcd-aws /opt/etcd-aws
 # Nobody. A directory that root alone may write to wants --user 0, which needs no capability.
 USER 65532:65532
-# For a daemon; a one-shot has ended before it is asked. It counts as alive also while it waits for the cluster.
+# For periodic mode. It also counts as alive while it waits for the cluster.
 HEALTHCHECK --interval=60s --timeout=10s --start-period=60s \
     CMD ["/opt/etcd-aws/java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx8m", "-cp", "/opt/etcd-aws", "Health", "http://127.0.0.1:2378/health/live"]
-# One arena of the C library and small stacks: it runs within 128 MiB.
+# With one arena of the C library, it runs within 128 MiB.
 ENV MALLOC_ARENA_MAX=1
-ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:SharedArchiveFile=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms8m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:CompileThresholdScaling=3", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData", "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2", "-Djdk.tls.namedGroups=x25519,secp256r1,secp384r1", "-jar", "/opt/etcd-aws/etcd-aws.jar"]
+ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:SharedArchiveFile=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms8m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/etcd-aws/etcd-aws.jar"]
