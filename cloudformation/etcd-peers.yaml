@@ -924,7 +924,7 @@ Resources:
     Properties:
       AlarmDescription: >-
         etcd's database has used 85 % of its quota (DatabaseQuota). When it is full, the cluster refuses all writes. Delete keys,
-        or see "The database is nearly full" in docs/operations.md.
+        or see "The database is nearly full" in docs/alerts.md.
       Namespace: etcd-aws
       MetricName: DatabaseUsed
       Dimensions:

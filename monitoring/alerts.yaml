@@ -1,4 +1,4 @@
-# Prometheus alert rules for etcd-aws and etcd. docs/operations.md#alerts says how to install them.
+# Prometheus alert rules for etcd-aws and etcd. docs/alerts.md says how to install them.
 # All metrics have the labels group, the auto scaling group, and instance, the instance id.
 groups:
   - name: etcd-aws
@@ -21,7 +21,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No etcd node sends metrics. Check whether the instances still exist.
-          runbook_url: docs/operations.md#no-node-sends-metrics
+          runbook_url: docs/alerts.md#no-node-sends-metrics
 
       - alert: EtcdNodeNotReady
         expr: min by (group, instance) (etcd_aws_ready or up{job="etcd-aws"}) == 0
@@ -52,7 +52,7 @@ groups:
           summary: >-
             Most rounds of etcd-aws on {{ $labels.instance }} fail, so this node cannot replace dead members. etcd itself is not
             affected.
-          runbook_url: docs/operations.md#rounds-fail
+          runbook_url: docs/alerts.md#rounds-fail
 
       - alert: EtcdNeedsAttention
         expr: max by (group, kind) (etcd_aws_condition{kind!~"backups_failing|drill_failed"}) == 1
@@ -74,7 +74,7 @@ groups:
           summary: >-
             No new snapshots of the etcd cluster {{ $labels.group }} are saved. If the cluster is lost now, all writes since the
             last snapshot are lost.
-          runbook_url: docs/operations.md#backups-fail
+          runbook_url: docs/alerts.md#backups-fail
 
       - alert: EtcdRestoreDrillFailed
         expr: max by (group) (etcd_aws_condition{kind="drill_failed"}) == 1
@@ -83,7 +83,7 @@ groups:
           summary: >-
             A snapshot of the etcd cluster {{ $labels.group }} could not be restored in a test. You may have no backup that
             works.
-          runbook_url: docs/operations.md#backups-fail
+          runbook_url: docs/alerts.md#backups-fail
 
       - alert: EtcdCertificateExpires
         expr: etcd_aws_certificate_expiry_timestamp_seconds - time() < 21 * 86400
@@ -102,7 +102,7 @@ groups:
           summary: >-
             etcd's database on {{ $labels.instance }} has reached {{ $value | humanizePercentage }} of its quota. At 100% etcd
             refuses all writes.
-          runbook_url: docs/operations.md#the-database-is-nearly-full
+          runbook_url: docs/alerts.md#the-database-is-nearly-full
 
       - alert: EtcdDiskSlow
         # Members send heartbeats every 100 ms.
@@ -114,4 +114,4 @@ groups:
           summary: >-
             The disk of {{ $labels.instance }} is too slow for etcd: one write in 100 takes {{ $value | humanizeDuration }} or
             longer. The cluster may keep losing its leader.
-          runbook_url: docs/operations.md#the-disk-is-slow
+          runbook_url: docs/alerts.md#the-disk-is-slow

@@ -7,7 +7,6 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-RUNBOOKS = ROOT / "docs/runbooks.md"
 OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/take-over.md", ROOT / "docs/limits.md")
 
 
@@ -21,8 +20,8 @@ def sections(document: Path) -> dict[str, list[str]]:
 
 
 def runbooks() -> dict[str, list[str]]:
-    """All of docs/runbooks.md."""
-    return sections(RUNBOOKS)
+    """The sections whose commands must all be tested."""
+    return sections(ROOT / "docs/runbooks.md") | sections(ROOT / "docs/upgrades.md")
 
 
 @functools.cache

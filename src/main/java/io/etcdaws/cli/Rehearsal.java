@@ -75,9 +75,9 @@ final class Rehearsal {
         System.setProperty("aws.endpointUrl", "https://localhost:" + freePort());
         require(run(environment, "--once") == ExitCode.DONE, "etcd starts with its own data without AWS");
         System.setProperty("aws.endpointUrl", aws);
-        Thread daemon = new Thread(() -> run(environment), "rehearsed");
-        daemon.setDaemon(true);
-        daemon.start();
+        Thread periodic = new Thread(() -> run(environment), "rehearsed");
+        periodic.setDaemon(true);
+        periodic.start();
         String pages = "http://127.0.0.1:" + management;
         while (look(URI.create(pages + "/health/ready")) != HttpURLConnection.HTTP_OK) {
             Thread.sleep(BETWEEN_LOOKS.toMillis());

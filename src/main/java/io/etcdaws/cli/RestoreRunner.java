@@ -59,7 +59,7 @@ final class RestoreRunner implements Site, AutoCloseable {
         try (RestoreRunner site = new RestoreRunner(settings, command.confirmed(), results)) {
             Restore.on(
                             site,
-                            new Restore.Machine(
+                            new Restore.Target(
                                     settings.peersFile().dataDirectory(),
                                     settings.dataDirectory().log(),
                                     settings.peersFile().path(),

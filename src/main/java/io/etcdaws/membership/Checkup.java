@@ -193,7 +193,7 @@ public final class Checkup {
                 .forEach(version -> fail(
                         "versions",
                         "etcd " + version + " can corrupt its data while it is defragmented, so this is not done",
-                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in the runbooks"));
+                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
         end("versions", "etcd " + String.join(", ", versions));
     }
 

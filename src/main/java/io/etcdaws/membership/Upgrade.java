@@ -42,11 +42,13 @@ public final class Upgrade {
         if (v2Keys && target.atLeast(3, 6)) {
             upgrade.fail(
                     "the data has keys of the v2 API, and " + name(target) + " does not start with them",
-                    "migrate or delete them; see \"Upgrade from etcd 2\" in the runbooks");
+                    "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(new Check(
-                    "upgrade", "nothing stands in the way; see \"Upgrade etcd\" in the runbooks", Optional.empty()));
+                    "upgrade",
+                    "nothing stands in the way; see \"Upgrade etcd\" in docs/upgrades.md",
+                    Optional.empty()));
         }
         return upgrade.checks;
     }
@@ -68,7 +70,7 @@ public final class Upgrade {
             return;
         }
         if (version.atLeast(target.major(), target.minor())) {
-            fail("etcd " + text + " is newer than " + name(target), "see \"Roll back\" in the runbooks");
+            fail("etcd " + text + " is newer than " + name(target), "see \"Roll back\" in docs/upgrades.md");
             return;
         }
         EtcdVersion next = new EtcdVersion(version.major(), version.minor() + 1);

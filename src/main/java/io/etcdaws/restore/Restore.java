@@ -73,14 +73,14 @@ public final class Restore {
     }
 
     /**
-     * The machine that the restore runs on.
+     * Where the restored data goes.
      *
      * @param dataDirectory etcd's data directory; empty if it is not configured
      * @param log where etcd keeps its write-ahead log, if not in that directory
      * @param path where programs are looked for
      * @param token the configured part of a new cluster's token
      */
-    public record Machine(
+    public record Target(
             Optional<Path> dataDirectory,
             Optional<Path> log,
             Path peersFile,
@@ -102,20 +102,20 @@ public final class Restore {
         this.request = request;
     }
 
-    public static Restore on(Site site, Machine machine, Request request) throws CommandFailed {
-        if (machine.log().isPresent()) {
+    public static Restore on(Site site, Target target, Request request) throws CommandFailed {
+        if (target.log().isPresent()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
                     "etcd.wal-dir is set: a restore works only if etcd keeps its write-ahead log in its data directory");
         }
-        Path directory = machine.dataDirectory()
+        Path directory = target.dataDirectory()
                 .orElseThrow(() -> new CommandFailed(
                         ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory"));
-        EtcdTool tool = EtcdTool.find(machine.path());
+        EtcdTool tool = EtcdTool.find(target.path());
         RestoredData data = new RestoredData(
-                directory, new EtcdData(directory, true, Optional.empty()), tool, machine.peerUrl(), machine.token());
+                directory, new EtcdData(directory, true, Optional.empty()), tool, target.peerUrl(), target.token());
         // Keeps other runs of this program from deciding how etcd starts.
-        StartLock lock = new StartLock(machine.peersFile());
+        StartLock lock = new StartLock(target.peersFile());
         return new Restore(site, new Sources(site, tool, data, request), data, lock, request);
     }
 

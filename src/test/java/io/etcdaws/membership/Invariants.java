@@ -290,7 +290,7 @@ enum Invariants {
                             .noneMatch(member -> member.learner() && !isSelf(member, world) && inTheWay(member, world));
         }
     },
-    BEFORE_ALL_OTHER_UPKEEP_THE_LEADERS_NODE_MARKS_THE_GROUP {
+    THE_LEADERS_NODE_MARKS_THE_GROUP_FIRST {
         @Override
         boolean holds(World world, Decision decision) {
             boolean leads = here(world) instanceof Serving serving
@@ -352,7 +352,7 @@ enum Invariants {
                     .count();
         }
     },
-    UPKEEP_IS_DONE_IN_TURN_BY_NODES_THAT_THE_GROUP_EXPECTS {
+    PERIODIC_CHANGES_ARE_MADE_IN_TURN_BY_NODES_THAT_THE_GROUP_EXPECTS {
         @Override
         boolean holds(World world, Decision decision) {
             boolean periodic = periodic(world)

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order of a settled node's upkeep, and its edges that the scenarios leave open. */
+/** The order of the periodic rules, and cases that the scenarios leave open. */
 class PeriodicRulesTest {
     /** What the first node decides. */
     private static Scene scene(String... nodes) {

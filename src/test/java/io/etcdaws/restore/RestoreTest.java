@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.restore.Restore.Machine;
 import io.etcdaws.restore.Restore.Request;
+import io.etcdaws.restore.Restore.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,14 +63,14 @@ class RestoreTest {
     }
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
-        Machine machine = new Machine(
+        Target target = new Target(
                 Optional.of(data),
                 Optional.empty(),
                 directory.resolve("peers"),
                 directory.toString(),
                 node -> PeerUrl.of("http", node.address(), 2380),
                 "token");
-        Restore.on(site, machine, new Request(source, Optional.empty(), replace, dryRun, patience))
+        Restore.on(site, target, new Request(source, Optional.empty(), replace, dryRun, patience))
                 .run();
     }
 
