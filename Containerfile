@@ -1,11 +1,11 @@
-# The image of etcd-aws: a Java runtime of the modules that it needs, the jar, and nothing else that runs.
+# The etcd-aws image: a minimal Java runtime and the jar.
 #
 #   mvn package
 #   docker build -f Containerfile -t etcd-aws .
 #   docker run --read-only --cap-drop=all -v /etc/sysconfig/:/etc/sysconfig/ etcd-aws [--once]
 #
 # JDK_IMAGE  an image with a JDK 17 or newer, built on the same C library as BASE_IMAGE
-# BASE_IMAGE any image with glibc and libstdc++; no shell is needed in it, and none is used
+# BASE_IMAGE any image with glibc and libstdc++; no shell is required
 ARG JDK_IMAGE=docker.io/library/eclipse-temurin:17-jdk-jammy
 ARG BASE_IMAGE=gcr.io/distroless/cc-debian12
 
@@ -15,8 +15,8 @@ RUN jlink --add-modules "$MODULES" --strip-java-debug-attributes --no-header-fil
         --output /opt/etcd-aws/java \
     && /opt/etcd-aws/java/bin/java -Xshare:dump -XX:+UseSerialGC >/dev/null
 COPY target/etcd-aws.jar /opt/etcd-aws/
-# An archive of the program's classes saves memory that Java would else fill with them at each start, and half the time. It is
-# made of a rehearsal on a loopback address, as scripts/etcd-aws does, and fits this Java and this jar in these places alone.
+# A class archive saves memory and halves the start time. As in scripts/etcd-aws, a rehearsal on a loopback address creates it.
+# It is valid only for this Java and this jar at these paths.
 RUN /opt/etcd-aws/java/bin/keytool -genkeypair -keyalg EC -alias rehearsal -dname CN=localhost -ext san=dns:localhost \
         -validity 2 -storetype PKCS12 -keystore /tmp/keys -storepass rehearsal 2>/dev/null \
     && { /opt/etcd-aws/java/bin/java -XX:ArchiveClassesAtExit=/opt/etcd-aws/classes.jsa -XX:TieredStopAtLevel=1 \
@@ -47,11 +47,11 @@ LABEL org.opencontainers.image.title="etcd-aws" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"
 COPY --from=runtime /opt/etcd-aws /opt/etcd-aws
-# Nobody. A directory that root alone may write to wants --user 0, which needs no capability.
+# An unprivileged user. If only root can write to the directory, use --user 0; no capability is required.
 USER 65532:65532
 # For periodic mode. It also counts as alive while it waits for the cluster.
 HEALTHCHECK --interval=60s --timeout=10s --start-period=60s \
     CMD ["/opt/etcd-aws/java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx8m", "-cp", "/opt/etcd-aws", "Health", "http://127.0.0.1:2378/health/live"]
-# With one arena of the C library, it runs within 128 MiB.
+# A single malloc arena keeps the program within 128 MiB.
 ENV MALLOC_ARENA_MAX=1
 ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:SharedArchiveFile=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms8m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/etcd-aws/etcd-aws.jar"]

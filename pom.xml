@@ -51,16 +51,16 @@
 
     <!-- Options of the Java that runs the unit tests. -->
     <surefire.java.options/>
-    <!-- Whether the unit tests are left out, for a run of integration tests alone. -->
+    <!-- Set to true to run only the integration tests. -->
     <surefire.skip>false</surefire.skip>
 
     <!-- The Java that integration tests run the jar with. -->
     <lab.java.home>${java.home}</lab.java.home>
-    <!-- What the launcher keeps for that Java. -->
+    <!-- The launcher's class archive for that Java. -->
     <lab.archive>${project.build.directory}/etcd-aws${lab.suffix}.archive</lab.archive>
-    <!-- Their nodes are at 127.x.0.0/16, x counted up from here; a second run beside the first takes another. -->
+    <!-- Test nodes use 127.x.0.0/16, where x starts at this number. A concurrent run needs another number. -->
     <lab.network>100</lab.network>
-    <!-- Ends the names of what a run leaves in target, for a second run beside the first. -->
+    <!-- A suffix for the output files in target, to keep concurrent runs apart. -->
     <lab.suffix/>
     <lab.reports>${project.build.directory}/failsafe-reports${lab.suffix}</lab.reports>
 
@@ -122,7 +122,7 @@
       <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
       <version>${pekko.http.version}</version>
     </dependency>
-    <!-- The SDK's own HTTP clients stay out: aws.PekkoSdkHttpClient serves it, so that there is one HTTP stack. -->
+    <!-- aws.PekkoSdkHttpClient replaces the SDK's HTTP clients, so that there is only one HTTP stack. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>autoscaling</artifactId>
@@ -165,7 +165,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The credentials chain finds these two by itself: roles of profiles and web identities are had through STS. -->
+    <!-- The credentials chain loads these at run time. Profile roles and web identities require STS. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
@@ -200,7 +200,7 @@
       <artifactId>prometheus-metrics-core</artifactId>
       <version>${prometheus.version}</version>
     </dependency>
-    <!-- The text format alone: the module with all formats brings protobuf. -->
+    <!-- Only the text format, because the module with all formats depends on protobuf. -->
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
@@ -251,7 +251,7 @@
       <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- The generator runs in scripts/benchmark, so that what it writes stays out of this build's checks. -->
+    <!-- The generator runs in scripts/benchmark, so that this build does not check generated code. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-generator-bytecode</artifactId>
@@ -265,7 +265,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- The configuration with its comments is the one at the top of the repository: what users read is what runs. -->
+      <!-- Packages application.conf from the repository root, so that the documented defaults are the real ones. -->
       <resource>
         <directory>${project.basedir}</directory>
         <includes>
@@ -381,15 +381,15 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial</arg>
             <arg>-Werror</arg>
-            <!-- sun.misc.Signal, which there is no other way to SIGHUP than, would be warned of as internal. -->
+            <!-- Suppresses the warning about sun.misc.Signal, which is the only way to handle SIGHUP. -->
             <arg>-XDignore.symbol.file</arg>
-            <!-- A string concatenation through invokedynamic costs a bootstrap each at start-up. -->
+            <!-- With invokedynamic, each string concatenation needs a bootstrap, which slows the start. -->
             <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
-            <!-- As .mvn/jvm.config: javac is over before the second compiler has earned back what it takes. -->
+            <!-- As in .mvn/jvm.config: javac runs too briefly to benefit from the C2 compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <!-- Error Prone reads javac's internals, which the JDK closes by default. -->
@@ -424,7 +424,7 @@
         <version>3.5.4</version>
         <configuration>
           <skip>${surefire.skip}</skip>
-          <!-- Small worlds and simulations make garbage that does not live: a large young generation is cheapest. -->
+          <!-- Small worlds and simulations create short-lived objects, so a large young generation is fastest. -->
           <argLine>-XX:+UseSerialGC -Xms700m -Xmn500m ${surefire.java.options}</argLine>
           <forkCount>2</forkCount>
           <reuseForks>true</reuseForks>
@@ -485,7 +485,7 @@
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/maven/**</exclude>
-                    <!-- What is there holds no more than a help to virtual threads, which this program has none of. -->
+                    <!-- Contains only support for virtual threads, which this program does not use. -->
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
@@ -502,7 +502,7 @@
         </executions>
       </plugin>
 
-      <!-- From the jar with everything, which takes 60 MB, to the one that is shipped: without the code that nothing reaches. -->
+      <!-- Removes unreachable code from the full 60 MB jar to make the released jar. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -527,7 +527,7 @@
             </goals>
             <configuration>
               <target>
-                <!-- Java's own classes, as ProGuard can read them; not every JDK comes with jmods. -->
+                <!-- Extracts the JDK's classes for ProGuard, because not every JDK includes jmods. -->
                 <exec executable="${java.home}/bin/jimage" failonerror="true">
                   <arg value="extract"/>
                   <arg value="--dir"/>
@@ -547,7 +547,7 @@
                   <arg value="${project.build.directory}/java/java.base:${project.build.directory}/java/java.logging:${project.build.directory}/java/java.management:${project.build.directory}/java/java.naming:${project.build.directory}/java/java.xml:${project.build.directory}/java/jdk.unsupported(!module-info.class)"/>
                   <arg value="@${project.basedir}/src/main/packaging/keep.pro"/>
                 </java>
-                <!-- What archives of classes cannot hold. -->
+                <!-- Rewrites the lambdas that a class archive cannot hold. -->
                 <copy file="${project.build.directory}/shrunk.jar" tofile="${project.build.directory}/plain.jar" overwrite="true"/>
                 <property name="tools" refid="maven.plugin.classpath"/>
                 <exec executable="${java.home}/bin/java" failonerror="true">
@@ -556,7 +556,7 @@
                   <arg file="${project.basedir}/src/main/packaging/PlainLambdas.java"/>
                   <arg file="${project.build.directory}/plain.jar"/>
                 </exec>
-                <!-- ProGuard's jar bears the time of the build. -->
+                <!-- Repacks with a fixed timestamp, because ProGuard's jar contains the build time. -->
                 <zip destfile="${project.build.directory}/etcd-aws.jar" filesonly="true" level="9" modificationtime="${project.build.outputTimestamp}">
                   <zipfileset src="${project.build.directory}/plain.jar" includes="META-INF/MANIFEST.MF"/>
                   <zipfileset src="${project.build.directory}/plain.jar" excludes="META-INF/MANIFEST.MF"/>
@@ -579,7 +579,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <!-- Ant writes what it runs into a file of this name. -->
+              <!-- The Ant build file is named after the target. -->
               <target name="archive${lab.suffix}">
                 <exec executable="${project.basedir}/scripts/etcd-aws" failonerror="true">
                   <arg value="--launcher-archive"/>
@@ -597,10 +597,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <!-- These tests wait more than they work; each process has its own emulated AWS and addresses. -->
+          <!-- These tests mostly wait. Each process has its own emulated AWS and addresses. -->
           <forkCount>3</forkCount>
           <reuseForks>true</reuseForks>
-          <!-- Of the longest only one comes last, since it works little: EtcdCalibrationIT. -->
+          <!-- In this order, the only long test that runs late is EtcdCalibrationIT, which uses little CPU. -->
           <runOrder>alphabetical</runOrder>
           <reportsDirectory>${lab.reports}</reportsDirectory>
           <summaryFile>${lab.reports}/failsafe-summary.xml</summaryFile>

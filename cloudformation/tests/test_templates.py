@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Checks the templates: LAB_PYTHON cloudformation/tests/test_templates.py     wants cfn-lint, see test-deploy
+"""Checks the templates: LAB_PYTHON cloudformation/tests/test_templates.py     requires cfn-lint, see test-deploy
 
-cfn-lint without a warning; policies on every combination of the parameters that conditions hang on; what the templates
-allow is what scripts/iam-policy prints; and user data are sound shell. scripts/lab/test_scripts.py deploys stacks.
+cfn-lint must not warn. The policies must hold for every combination of the parameters that conditions use. Permissions must
+match scripts/iam-policy, and user data must be valid shell. scripts/lab/test_scripts.py deploys stacks.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ TEMPLATES = ROOT / "cloudformation"
 NAMES = ("network", "etcd-peers", "etcd-proxy", "quickstart")
 NOTHING = object()  # AWS::NoValue
 
-# What stands for the pseudo parameters, and what user data name of a resource, while a template is rendered.
+# Placeholders for the pseudo parameters and for the resources that user data refers to.
 PSEUDO = {
     "AWS::StackName": "etcd",
     "AWS::Region": "us-east-1",
@@ -46,7 +46,7 @@ COMMON = {
     "BundleUrl": "s3://bucket/a/b.tar.gz", "EtcdUrl": "s3://bucket/a/etcd.tar.gz",
     "ImageId": "ami-12345678", "PeersGroupName": "etcd", "ClientSecurityGroupId": "sg-11111111", "TlsClientSecretArn": "",
 }  # fmt: skip
-# Every value that a condition asks for, and its opposite.
+# Values that make each condition true and false.
 CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
     "etcd-peers": {
         "token": [{}, {"ClusterToken": "token"}],
@@ -78,14 +78,14 @@ CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
     "network": {"all": [{}]},
 }
 
-# Resources that cannot be named for these: AWS knows them for "*" alone.
+# These actions require the resource "*".
 WITHOUT_RESOURCE = {
     "autoscaling:DescribeAutoScalingInstances",
     "autoscaling:DescribeAutoScalingGroups",
     "autoscaling:DescribeLifecycleHooks",
     "ec2:DescribeInstances",
-    "cloudwatch:PutMetricData",  # but with a condition
-    "ssm:UpdateInstanceInformation",  # knows instances, whose ids are not known before
+    "cloudwatch:PutMetricData",  # restricted by a condition
+    "ssm:UpdateInstanceInformation",  # supports instances, but their ids are not known in advance
     "ssmmessages:CreateControlChannel",
     "ssmmessages:CreateDataChannel",
     "ssmmessages:OpenControlChannel",
@@ -93,7 +93,7 @@ WITHOUT_RESOURCE = {
 }
 
 
-# Types that take no tags of their own.
+# Resource types that have no tags of their own.
 WITHOUT_TAGS = {
     "AWS::EC2::Route", "AWS::EC2::SecurityGroupEgress", "AWS::EC2::SecurityGroupIngress", "AWS::EC2::SubnetRouteTableAssociation",
     "AWS::EC2::VPCGatewayAttachment", "AWS::ElasticLoadBalancingV2::Listener", "AWS::IAM::InstanceProfile", "AWS::IAM::RolePolicy",
@@ -102,7 +102,7 @@ WITHOUT_TAGS = {
 
 
 class Loader(yaml.SafeLoader):
-    """Reads YAML with CloudFormation's short forms, as their long forms."""
+    """Reads YAML and expands CloudFormation's short forms."""
 
 
 def construct(loader: Loader, suffix: str, node: yaml.Node) -> Any:
@@ -123,7 +123,7 @@ def load(name: str) -> dict[str, Any]:
 
 
 class Template:
-    """A template, and what of it has been rendered: a resource differs only with the parameters that it depends on."""
+    """A template that caches each rendered resource by the parameters that it depends on."""
 
     def __init__(self, name: str) -> None:
         self.content = load(name)
@@ -131,7 +131,7 @@ class Template:
         self.rendered: dict[tuple[str, ...], dict[str, Any]] = {}
 
     def parameters_in(self, node: Any) -> set[str]:
-        """All parameters whose values matter to a part of the template, by way of its conditions, too."""
+        """The parameters that a part of the template depends on, directly or through conditions."""
         if isinstance(node, list):
             return set().union(*(self.parameters_in(part) for part in node))
         if isinstance(node, dict):
@@ -260,8 +260,6 @@ def renderings(name: str) -> list[Rendering]:
 
 
 class TemplatesTest(unittest.TestCase):
-    """The templates as they are, and in every combination."""
-
     def test_cfnLintHasNothingToSay(self) -> None:
         files = [str(TEMPLATES / f"{name}.yaml") for name in NAMES]
         result = subprocess.run(["cfn-lint", *files], capture_output=True, text=True)
@@ -300,19 +298,19 @@ class TemplatesTest(unittest.TestCase):
         self.hold_permissions(rendering)
 
     def ingress(self, rendering: Rendering) -> list[dict]:
-        """What the security groups let in, within them or as resources of their own."""
+        """All ingress rules, both inline and separate resources."""
         groups = rendering.of_type("AWS::EC2::SecurityGroup").values()
         within = [rule for group in groups for rule in group.get("SecurityGroupIngress", [])]
         return [*rendering.of_type("AWS::EC2::SecurityGroupIngress").values(), *within]
 
     def hold_network(self, rendering: Rendering) -> None:
         for rule in self.ingress(rendering):
-            # From security groups alone: no addresses, so not from everywhere.
+            # Sources must be security groups, never address ranges.
             self.assertIn("SourceSecurityGroupId", rule)
             self.assertFalse({"CidrIp", "CidrIpv6"} & rule.keys(), rule)
             self.assertEqual("tcp", rule["IpProtocol"])
             self.assertIn((rule["FromPort"], rule["ToPort"]), [(2379, 2379), (2379, 2380), (2381, 2381), (22, 22)])
-            if rule["ToPort"] == 2381:  # whoever reaches it learns all of etcd's metrics, without a certificate
+            if rule["ToPort"] == 2381:  # serves all of etcd's metrics without a certificate
                 self.assertEqual("<LoadBalancerSecurityGroup>", rule["SourceSecurityGroupId"])
             if rule["ToPort"] == 2380:  # the peer port is for peers
                 self.assertEqual(("<PeerSecurityGroup>", "<PeerSecurityGroup>"), (rule["GroupId"], rule["SourceSecurityGroupId"]))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Makes the AWS CLI start fast, for tests that call it hundreds of times: aws_cli.py DIRECTORY
 
-Each start takes a second of a processor to load code and descriptions of AWS. This process loads them once. It puts a program
+Each start takes a second of CPU time to load code and AWS service models. This process loads them once. It puts a program
 `aws` into the directory, and forks for each call of it. It ends with its parent. Start it without AWS variables.
 """
 
@@ -33,7 +33,7 @@ PR_SET_PDEATHSIG = 1
 
 
 def load() -> CLIDriver:
-    """Makes a call that fails for want of credentials, after it has loaded what all calls need."""
+    """Preloads the CLI with a call that fails because it has no credentials."""
     no_files = {"AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}
     os.environ.update(no_files, AWS_DEFAULT_REGION="us-east-1", AWS_EC2_METADATA_DISABLED="true")
     cli = create_clidriver()
@@ -78,7 +78,7 @@ def serve(cli: CLIDriver, server: socket.socket) -> None:
 
 def main() -> None:
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # nobody waits for the children
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # avoids zombie processes
     cli = load()
     client = Path(sys.argv[1]).absolute() / "aws"
     with socket.socket(socket.AF_UNIX) as server:

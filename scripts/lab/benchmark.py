@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The measurements of scripts/benchmark, which says how to run them. Each row is a function below."""
+"""The measurements for scripts/benchmark; see its help. Each row is a function below."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ PORTS = "2379,2380"
 
 @dataclass
 class Row:
-    """One line of the table; what is lower is better."""
+    """One line of the table. Lower values are better."""
 
     what: str
     reach: float
@@ -55,7 +55,7 @@ class Row:
 
 @dataclass
 class Run:
-    """What a process took, in seconds and in MB of resident memory at most."""
+    """The time (seconds) and peak resident memory (MB) of a process."""
 
     wall: float
     cpu: float
@@ -84,7 +84,7 @@ def spread(values: list[float]) -> str:
 
 
 class Lab:
-    """An emulated AWS behind TLS, etcds, and what the program needs to reach them; all ends with the context."""
+    """An emulated AWS behind TLS, etcd processes, and the settings to reach them. The exit stack stops them."""
 
     def __init__(self, work: Path, network: int, stack: ExitStack) -> None:
         self.work, self.network, self.stack = work, network, stack
@@ -92,7 +92,7 @@ class Lab:
         self.url = ""
 
     def certify(self) -> None:
-        """A certificate for the emulated AWS, that the AWS CLI is told of, and that is one more in a copy of Java's own."""
+        """Creates a certificate for the emulated AWS, and a CA bundle with it for the AWS CLI."""
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=127.0.0.1",
              "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", self.work / "aws.key", "-out", self.work / "aws.pem"],
@@ -100,11 +100,11 @@ class Lab:
         )  # fmt: skip
         export = "openssl pkcs12 -export -in aws.pem -inkey aws.key -out aws.p12 -passout pass:benchmark"
         subprocess.run(export.split(), cwd=self.work, check=True)
-        # As many as the AWS CLI reads when it speaks to AWS.
+        # Includes the default bundle, so that the CLI reads as many certificates as with real AWS.
         (self.work / "bundle.pem").write_text(Path(botocore.__file__).with_name("cacert.pem").read_text() + (self.work / "aws.pem").read_text())
 
     def trust(self, java: str) -> str:
-        """The option that has this Java trust the emulated AWS."""
+        """The option that makes this Java trust the emulated AWS."""
         store = self.work / f"cacerts-{Path(java).name}"
         if not store.exists():
             shutil.copy(Path(java) / "lib/security/cacerts", store)
@@ -123,14 +123,14 @@ class Lab:
         return process
 
     def group(self, size: int) -> list[dict[str, str]]:
-        """The instances of a new group in a new AWS, by their order in the peers file."""
+        """Starts an emulated AWS with a new group. Returns the instances in the order of the peers file."""
         aws = Aws("benchmark", f"127.{self.network}.8", size)
         self.stack.callback(aws.stop)
         self.url = aws.ask(f"https {self.work}/aws.p12 benchmark")
         return [dict(instance, data=tempfile.mkdtemp(dir=self.work)) for instance in aws.instances]
 
     def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
-        """A cluster of these, once all serve."""
+        """Starts a cluster on these instances and waits until all members are healthy."""
         urls = [f"{each['id']}=http://{each['address']}:2380" for each in instances]
         started = []
         for each in instances:
@@ -178,7 +178,7 @@ class Lab:
             file.unlink()
 
     def archive(self, java: str, jar: Path = JAR) -> Path:
-        """The class archive of this Java, made at the first question."""
+        """The class archive for this Java, created on first use."""
         path = self.work / f"archive-{Path(java).name}-{jar.stem}"
         if not path.exists():
             environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
@@ -199,13 +199,13 @@ class Lab:
 
 
 class Program:
-    """The program in its periodic mode."""
+    """etcd-aws in periodic mode."""
 
     def __init__(self, process: subprocess.Popen[bytes], metrics: str) -> None:
         self.process, self.metrics = process, metrics
 
     def rounds(self) -> tuple[float, float]:
-        """How many there were, and the seconds that all of them took."""
+        """The number of rounds and their total duration in seconds."""
         if self.process.poll() is not None:
             sys.exit(f"the periodic mode ended with {self.process.returncode}")
         try:
@@ -244,7 +244,7 @@ def healthy(address: str) -> bool:
 
 
 def wait_until(condition: Callable[[], bool], seconds: float, pause: float = 0.01) -> float:
-    """When the condition first held."""
+    """Returns the time at which the condition became true."""
     end = time.monotonic() + seconds
     while not condition():
         if time.monotonic() > end:
@@ -260,12 +260,12 @@ def javas() -> tuple[str, str]:
 
 
 def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """A one-shot on a node of three whose member has started, in turn with the reference."""
+    """Measures one-shot mode on a started member of a three-node cluster, alternating with the reference script."""
     instances = lab.group(3)
     lab.etcds(instances)
     java17, java25 = javas()
     plain = lab.environment(instances[0], java17)
-    del plain["ETCD_AWS_JAVA_HOME"]  # the launcher's, which the program takes for a misspelt key
+    del plain["ETCD_AWS_JAVA_HOME"]  # only for the launcher; etcd-aws treats it as a misspelled setting
     kinds: dict[str, tuple[list[str], dict[str, str]]] = {
         "reference": ([str(ROOT / "scripts/lab/curl-reference")], lab.environment(instances[0], java17)),
         "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
@@ -279,7 +279,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
             lab.forget_last_start()
             runs[kind].append(measure(command, environment))
     for each in runs.values():
-        del each[0]  # the first of each reads its files from the disk
+        del each[0]  # the first run has a cold disk cache
     walls = {kind: [run.wall for run in each] for kind, each in runs.items()}
     cpus = {kind: [run.cpu for run in each] for kind, each in runs.items()}
 
@@ -299,7 +299,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def probe(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Rounds over peers that swallow every packet, but for this node's own etcd."""
+    """Measures rounds while all peers drop every packet. Only this node's etcd answers."""
     rows = []
     for size in (7, 50, 200):
         instances = lab.group(size)
@@ -310,7 +310,7 @@ def probe(lab: Lab, options: argparse.Namespace) -> list[Row]:
                 subprocess.run(["iptables", "-w", "-I", "INPUT", *rule], check=True)
                 stack.callback(subprocess.run, ["iptables", "-w", "-D", "INPUT", *rule], check=True)
             (etcd,) = lab.etcds(instances[:1])
-            # What AWS takes is no part of this.
+            # Keeps AWS calls out of the measurement.
             quick = {
                 "ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_ETCD_PROBE_TIMEOUT": "2s",
                 "ETCD_AWS_AWS_SCAN_MAX_AGE": "1h", "ETCD_AWS_MEMBERSHIP_CONFIRM_AFTER": "2h",
@@ -328,7 +328,7 @@ def probe(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """The periodic mode beside a converged cluster of five, asking AWS in every round."""
+    """Measures periodic mode in a converged five-node cluster, with AWS calls in every round."""
     instances = lab.group(5)
     lab.etcds(instances)
     rows = []
@@ -336,7 +336,7 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
         quick = {"ETCD_AWS_RECONCILE_INTERVAL": "30ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
         (lab.work / "etcd-peers").unlink(missing_ok=True)
         with lab.program(instances[0], java, **quick) as program:
-            # Seldom, since a question for the metrics costs about as much as a round.
+            # Polls rarely, because a metrics request costs about as much as a round.
             program.await_rounds(200, 600, 5)
             early = program.resident()
             warm, cpu = program.rounds()[0], program.cpu()
@@ -351,7 +351,7 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def launchers_without(lab: Lab, java: str, mode: str) -> dict[str, Path]:
-    """The launcher as it is, and a copy without each thing that makes this mode faster or smaller."""
+    """The unchanged launcher, and for each optimization of this mode a copy without it."""
     text = LAUNCHER.read_text()
     texts = {
         "": text,
@@ -370,7 +370,7 @@ def launchers_without(lab: Lab, java: str, mode: str) -> dict[str, Path]:
 
 
 def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """What each start-up trick saves. All variants run at the same time, so that other load affects them equally."""
+    """Measures each start-up optimization. All variants run at the same time, so that other load affects them equally."""
     instances = lab.group(3)
     lab.etcds(instances)
     costs: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
@@ -410,7 +410,7 @@ def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """JMH; its generator runs here, so that the benchmarks' code stays out of the build's checks."""
+    """Runs JMH. Its generator runs here, so that the build does not check generated code."""
     java = javas()[0]
     path = lab.work / "classpath"
     subprocess.run(["mvn", "-q", "-B", "-ntp", "dependency:build-classpath", f"-Dmdep.outputFile={path}"], cwd=ROOT, check=True, stdout=sys.stderr)
@@ -433,7 +433,7 @@ def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """A one-shot that waits for a cluster without quorum, until that serves again."""
+    """Measures how soon a waiting one-shot run writes the peers file after the cluster regains quorum."""
     instances = lab.group(3)
     etcds = lab.etcds(instances)
     took = []
@@ -458,7 +458,7 @@ def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """A snapshot of a large database to S3, in turn with etcdctl and the AWS CLI, while a client writes."""
+    """Measures a large snapshot to S3 while a client writes, alternating with etcdctl and the AWS CLI."""
     (node,) = lab.group(1)
     lab.etcds([node])
     url = f"http://{node['address']}:2379"
@@ -494,7 +494,7 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 
 def defragment(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """How long writes wait while half of a large database is given back, and while the leader changes. Twelve clients write."""
+    """Measures the write latency of twelve clients while a large, half-empty database is defragmented, and while the leader changes."""
     nodes = lab.group(3)
     lab.etcds(nodes)
     urls = [f"http://{node['address']}:2379" for node in nodes]
@@ -549,7 +549,7 @@ LONGEST_FRAME = """new Promise((done) => {
 
 
 def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """What a node's page costs the node, and how long the page takes to show a lost node in the sandbox."""
+    """Measures the page's load on a node, and how long the page takes to show a lost node in the sandbox."""
     instances = lab.group(3)
     lab.etcds(instances)
     with lab.program(instances[0], javas()[0]) as program:
@@ -557,7 +557,7 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
         connection = http.client.HTTPConnection(f"{instances[0]['address']}:2378")
 
         def look() -> int:
-            """As the page does, which has all events but the newest."""
+            """Polls like a page that already has the older events."""
             connection.request("GET", "/view.json?after=1")
             return len(connection.getresponse().read())
 
@@ -595,7 +595,7 @@ def put(url: str, key: str, value: bytes) -> None:
 
 
 def fill(url: str, megabytes: int) -> None:
-    """Writes text as Kubernetes keeps it: much of it repeats."""
+    """Writes repetitive text that resembles Kubernetes data."""
     chance = random.Random(1)
     for number in range(megabytes):
         lines = (f'{{"name":"pod-{chance.getrandbits(64):x}","namespace":"default","uid":"{chance.getrandbits(128):x}"}}' for _ in range(11_000))
@@ -671,7 +671,7 @@ def main() -> None:
             except (SystemExit, OSError, subprocess.SubprocessError) as failure:  # the other rows are still worth having
                 logs = [f"{log}:\n{log.read_text()[-3000:]}" for log in work.glob("*.log")]
                 failures.append("\n".join([f"{name}: {failure}", *logs]))
-        # After each, for whoever breaks it off.
+        # Saves after each row, in case the run is interrupted.
         told = {"surroundings": around, "rows": [{**asdict(row), "holds": row.holds} for row in rows]}
         Path(options.json).write_text(json.dumps(told, indent=2))
     for name, value in around.items():

@@ -68,7 +68,7 @@ class Browser:
             time.sleep(0.05)
 
     def look(self, width: int, height: int, dark: bool) -> None:
-        """Sets the size of the window and the colours that its user prefers."""
+        """Sets the window size and the preferred colour scheme."""
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=width < 600)
         scheme = {"name": "prefers-color-scheme", "value": "dark" if dark else "light"}
         self.call("Emulation.setEmulatedMedia", features=[scheme])
@@ -102,5 +102,5 @@ class Browser:
             self.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, **middle)
 
     def save(self, file: Path) -> None:
-        """Saves a picture of the window."""
+        """Saves a screenshot."""
         file.write_bytes(base64.b64decode(self.call("Page.captureScreenshot")["data"]))

@@ -1,7 +1,7 @@
 """Machines for tests: Debian with a real systemd, each in a network namespace of its own, on an emulated AWS.
 
-Every machine is a systemd-nspawn container over the same root file system, with what it writes kept apart, as a disk
-that outlives a reboot. Its instance metadata are at 169.254.169.254, as on EC2, and AWS at AWS_URL. Machines and AWS reach
+Every machine is a systemd-nspawn container on a shared root file system. Its writes go to its own overlay, which
+survives a reboot. Its instance metadata is at 169.254.169.254, as on EC2, and AWS at AWS_URL. Machines and AWS reach
 each other over a bridge, and nothing else. Needs root.
 """
 
@@ -28,13 +28,13 @@ AWS_ADDRESS, AWS_PORT = "169.254.169.253", 8000
 AWS_URL = f"http://{AWS_ADDRESS}:{AWS_PORT}"
 METADATA_ADDRESS = "169.254.169.254"
 CLONE_NEWNET = 0x40000000
-# Other tests may run beside these, on a machine of two processors.
+# Other tests may run at the same time on a machine with two CPUs.
 PATIENCE = 4
 CGROUPS = [path for path in (Path("/sys/fs/cgroup/systemd"), Path("/sys/fs/cgroup/unified")) if path.is_dir()]
 
 
 def run(*command: str | Path, check: bool = True, timeout: float = 300) -> str:
-    """Runs a command and answers what it wrote to both outputs."""
+    """Runs a command and returns its combined stdout and stderr."""
     result = subprocess.run([str(part) for part in command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout)
     if check and result.returncode != 0:
         raise AssertionError(f"{' '.join(map(str, command))} ended with {result.returncode}:\n{result.stdout}")
@@ -42,7 +42,7 @@ def run(*command: str | Path, check: bool = True, timeout: float = 300) -> str:
 
 
 def wait_until(condition: Callable[[], Any], seconds: float, what: str) -> Any:
-    """Waits for something that comes true, and answers it. It takes some of these seconds where nothing else runs."""
+    """Returns the condition's first true value. `seconds` is the timeout for an idle machine."""
     seconds *= PATIENCE
     deadline = time.monotonic() + seconds
     while True:
@@ -51,7 +51,7 @@ def wait_until(condition: Callable[[], Any], seconds: float, what: str) -> Any:
             return found
         if time.monotonic() > deadline:
             raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.5)  # each look starts programs
+        time.sleep(0.5)  # each check starts processes
 
 
 def ip(command: str) -> None:
@@ -70,12 +70,12 @@ class Cloud:
 
     def __init__(self, rootfs: str, group: str, desired: int, subnet: str = "10.77.0") -> None:
         self.rootfs, self.group, self.subnet = rootfs, group, subnet
-        self.disks = rootfs  # what new machines have, the uppermost first
+        self.disks = rootfs  # the overlay layers of new machines, top layer first
         self.prefix = f"ea{os.getpid() % 10000}"
         self.work = Path(tempfile.mkdtemp(prefix="etcd-aws-nodes."))
         self.machines: dict[str, Machine] = {}
         atexit.register(self.close)
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # as an exit, which leaves no machine behind
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # a normal exit removes the machines
         self.bridge, self.aws_namespace = f"{self.prefix}net", f"{self.prefix}aws"
         ip(f"netns add {self.bridge}")
         ip(f"-n {self.bridge} link add br0 type bridge")
@@ -87,7 +87,7 @@ class Cloud:
             serve(inside.submit(listen, self.aws.metadata, METADATA_ADDRESS, 80).result())
 
     def plug(self, namespace: str, link: str, *addresses: str) -> None:
-        """Makes a network namespace whose eth0 is at the bridge."""
+        """Creates a network namespace and connects its eth0 to the bridge."""
         ip(f"netns add {namespace}")
         ip(f"-n {namespace} link add eth0 type veth peer name {link} netns {self.bridge}")
         ip(f"-n {self.bridge} link set {link} master br0 up")
@@ -118,7 +118,7 @@ class Cloud:
 
 
 class Machine:
-    """One of them. Its disk outlives a reboot and a power failure."""
+    """A test machine. Its disk survives a reboot and a power failure."""
 
     def __init__(self, cloud: Cloud, instance: str, address: str) -> None:
         self.cloud, self.instance, self.address = cloud, instance, address
@@ -131,7 +131,7 @@ class Machine:
         options = f"lowerdir={cloud.disks},upperdir={self.directory}/upper,workdir={self.directory}/work"
         run("mount", "-t", "overlay", "overlay", "-o", options, self.root)
         cloud.plug(self.namespace, f"v{number}", f"{address}/24")
-        # As on EC2, the metadata are on this link, and other networks behind a router. There is none here.
+        # As on EC2, the metadata service is link-local, and other networks are behind a router. This router does not exist.
         ip(f"-n {self.namespace} route add default via {cloud.subnet}.254")
         ip(f"-n {self.namespace} route add 169.254.169.0/24 dev eth0")
         self.boot()
@@ -197,7 +197,7 @@ class Machine:
         place.chmod(mode)
 
     def take_image(self, image: Path) -> None:
-        """Copies the programs of this machine, and nothing else of it, for the disks of others."""
+        """Copies this machine's installed software, without its settings and data, as an image for other machines."""
         copy = image.with_suffix(".new")
         run("cp", "-a", self.directory / "upper", copy)
         for own in ("etc/machine-id", "etc/etcd-aws", "etc/sysconfig", "etc/systemd/system", "var/lib/etcd", "var/lib/etcd-aws", "var/log"):
@@ -206,12 +206,12 @@ class Machine:
 
     def reboot(self) -> None:
         self.try_run("systemctl", "reboot")
-        self.process.wait(60 * PATIENCE)  # it leaves the second half to whoever has started it
+        self.process.wait(60 * PATIENCE)  # systemd-nspawn exits on reboot and must be started again
         self.console.close()
         self.boot()
 
     def crash(self) -> None:
-        """A power failure. The container's systemd is killed; systemd-nspawn then clears up."""
+        """Simulates a power failure by killing the container's systemd. systemd-nspawn then cleans up."""
         if self.process.poll() is None:
             init = self.init()
             if init:

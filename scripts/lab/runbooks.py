@@ -1,4 +1,4 @@
-"""The commands of the documentation, for the tests that run them as they are."""
+"""Extracts commands from the documentation, so that tests can run them unchanged."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def block(section: str, part: str) -> str:
 
 
 def anchors(document: Path) -> set[str]:
-    """What links can lead to within a document, as GitHub names it."""
+    """The anchors that GitHub generates for a document's headings."""
     prose = re.sub(r"^```.*?^```$", "", document.read_text(), flags=re.MULTILINE | re.DOTALL)
     titles = re.findall(r"^#+ (.+)$", prose, flags=re.MULTILINE)
     return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}

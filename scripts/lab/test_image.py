@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Builds the container image and runs it with podman: LAB_PYTHON scripts/lab/test_image.py
 
-Wants DEPLOY_JAR, DEPLOY_JDK_IMAGE, DEPLOY_BASE_IMAGE and podman's configuration in the environment, see test-deploy.
+Requires DEPLOY_JAR, DEPLOY_JDK_IMAGE, DEPLOY_BASE_IMAGE and podman's configuration in the environment, see test-deploy.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 IMAGE = "localhost/etcd-aws-test"
 NOBODY = 65532
 MEMORY = "128m"
-# libjvm, six modules and Java's own class archive are 51 MB. One module more that is not needed, such as java.desktop, is 15.
+# libjvm, six modules and Java's own class archive take 51 MB. An unneeded module such as java.desktop adds 15 MB.
 LARGEST_RUNTIME_MEGABYTES = 56
 # A class takes three to four times as much in the archive as in the jar, and the archive has no classes for S3, because a start does
 # not need them. If the ratio is smaller, the rehearsal has missed other classes.
@@ -49,7 +49,7 @@ def health_check() -> list[str]:
 
 
 class ImageTest(unittest.TestCase):
-    """The image, as it is used: `docker run -v /etc/sysconfig/:/etc/sysconfig/ IMAGE --once`."""
+    """Runs the image as operators do: `docker run -v /etc/sysconfig/:/etc/sysconfig/ IMAGE --once`."""
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -77,7 +77,7 @@ class ImageTest(unittest.TestCase):
 
     def once(self, *options: str, code: int = 0) -> str:
         metadata = self.aws.instances[0]["metadata"]
-        # No health checks: podman runs those through systemd, which need not be there.
+        # No health checks: podman runs them through systemd, which may be missing.
         return podman(
             "run", "--rm", "--no-healthcheck", "--read-only", "--read-only-tmpfs=false", "--cap-drop=all",
             "--security-opt=no-new-privileges", "--memory", MEMORY, "--memory-swap", MEMORY,

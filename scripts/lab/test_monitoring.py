@@ -21,7 +21,7 @@ from runbooks import ROOT, anchors
 MONITORING = ROOT / "monitoring"
 SOURCE = ROOT / "src/main/java/io/etcdaws"
 PROMETHEUS_OWN = {"up", "ALERTS"}
-PATIENCE_SECONDS = 60  # other tests may run beside
+PATIENCE_SECONDS = 60  # other tests may run at the same time
 
 
 def promtool(*arguments: str | Path) -> None:
@@ -40,7 +40,7 @@ def dashboard_expressions() -> list[str]:
 
 
 def metrics_in(expression: str) -> set[str]:
-    """The names that are left without labels, durations, functions and operators."""
+    """The metric names in a PromQL expression."""
     bare = re.sub(r"\{[^}]*\}|\[[^]]*\]|\bby \([^)]*\)", "", expression)
     return set(re.findall(r"\b[A-Za-z_]\w*\b(?! *\()", bare)) - {"or", "and", "unless"}
 

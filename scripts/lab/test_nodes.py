@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Installs the packages of etcd-aws on Debian machines with a real systemd, and breaks them.
 
-    LAB_PYTHON scripts/lab/test_nodes.py     wants ETCD_34 to _37, JAVA_25, DEPLOY_ROOTFS, DEPLOY_PACKAGES, see test-deploy
+    LAB_PYTHON scripts/lab/test_nodes.py     requires ETCD_34 to _37, JAVA_25, DEPLOY_ROOTFS, DEPLOY_PACKAGES, see test-deploy
 
-The tests of a class go on with the same machines, in the order of their numbers. Each leaves a healthy cluster of three.
+The tests of a class share their machines and run in numerical order. Each leaves a healthy cluster of three.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from test_templates import PSEUDO, Rendering, Template
 GROUP = "etcd"
 PACKAGES = Path(os.environ["DEPLOY_PACKAGES"])
 (DEB,), (RPM,), (BUNDLE,) = (list(PACKAGES.glob(f"*.{kind}")) for kind in ("deb", "rpm", "tar.gz"))
-# curl on a new node: S3, Secrets Manager, and CloudFormation, which notes what it was told. No other server is outside the subnet.
+# A curl stub for a new node. It serves S3 and Secrets Manager, and records CloudFormation calls. Other HTTPS requests fail.
 CURL = """#!/bin/bash
 for url; do :; done
 case $url in
@@ -43,8 +43,8 @@ case $url in
     *) exec /usr/bin/curl "$@" ;;
 esac
 """
-READY = "http://{}:2381/readyz"  # what the load balancer asks
-# Where machines from the image differ from others, to save time: etcd tries again sooner, and the class archive is a copy.
+READY = "http://{}:2381/readyz"  # the load balancer's health check
+# Unit overrides that save time on machines from the image: etcd restarts sooner, and the class archive is copied.
 QUICKER = {
     "etcd": "RestartSec=500ms",
     "etcd-aws-archive": "ExecStart=\nExecStart=/bin/cp /root/classes.jsa /var/cache/etcd-aws/",
@@ -52,11 +52,11 @@ QUICKER = {
 
 
 def etcd_release(directory: Path, variable: str = "ETCD_35") -> tuple[Path, str]:
-    """An archive like those that etcd is released in, and its SHA-256."""
+    """Builds an archive like an etcd release, and returns it with its SHA-256."""
     archive = directory / f"{variable}.tar.gz"
     binaries = {binary.name: binary for binary in (Path(os.environ[variable]) / "bin").iterdir()}
     if variable == "ETCD_36":
-        # The lab's own build has none; the real release has. The format of snapshots is the same.
+        # A real release includes etcdutl, so use that of 3.5 if the lab's build has none. The snapshot format is the same.
         binaries.setdefault("etcdutl", Path(os.environ["ETCD_35"]) / "bin/etcdutl")
     with tarfile.open(archive, "w:gz", compresslevel=1) as tar:
         for binary in binaries.values():
@@ -65,7 +65,7 @@ def etcd_release(directory: Path, variable: str = "ETCD_35") -> tuple[Path, str]
 
 
 class Nodes(unittest.TestCase):
-    """What both kinds of machines have in common."""
+    """The base class for tests on machines."""
 
     role = ""
     release = "ETCD_35"
@@ -83,7 +83,7 @@ class Nodes(unittest.TestCase):
 
     @classmethod
     def use_image(cls) -> None:
-        """Of a machine that everything is installed on, made by whichever class comes first. Its Java starts the program fastest."""
+        """Uses an image with everything installed, including Java 25 for fast starts. The first test class builds it."""
         image, java = PACKAGES / "image", PACKAGES / "java"
         with open(f"{image}.lock", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -118,13 +118,13 @@ class Nodes(unittest.TestCase):
                 print(f"--- {machine.instance} {machine.address}", file=sys.stderr)
                 told = [line for line in machine.journal().splitlines() if '"level":"info"' not in line]
                 print("\n".join(line[:240] for line in told[-40:]), file=sys.stderr)
-            result.stop()  # the others would go on with a broken cluster
+            result.stop()  # the remaining tests would run on a broken cluster
         return answer
 
     def mark(self) -> str:
         return self.cloud.aws.ask("tag etcd-aws:cluster-id")
 
-    # --- What is done with machines ---
+    # --- Machine operations ---
 
     @classmethod
     def prepare(cls, machine: Machine) -> None:
@@ -148,7 +148,7 @@ class Nodes(unittest.TestCase):
         return ["env", "ETCDCTL_API=3", "/usr/local/bin/etcdctl", *arguments]
 
     def members(self, machine: Machine) -> dict[str, str]:
-        """The ids of the members by their names, as one of them tells."""
+        """The member ids by name, as this machine's etcd reports them."""
         answer = self.etcdctl(machine, "member", "list")
         return {member.get("name", ""): f"{member['ID']:x}" for member in answer["members"]}
 
@@ -162,7 +162,7 @@ class Nodes(unittest.TestCase):
         wait_until(lambda: set(self.members(machines[0])) == expected, seconds, f"the members are {expected}")
 
     def remove(self, machine: Machine, member: str) -> None:
-        # For some seconds after a member has started etcd accepts no changes.
+        # etcd rejects membership changes for a few seconds after a member starts.
         wait_until(lambda: "removed from cluster" in machine.try_run(*self.etcdctl_command("member", "remove", member)), 30,
                    f"{member} is removed")
 
@@ -184,7 +184,7 @@ class TakeoverTest(Nodes):
             command += f" --listen-peer-urls http://{node.address}:2380 --initial-advertise-peer-urls http://{node.address}:2380"
             command += f" --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{node.address}:2379"
             node.write(f"[Service]\nType=notify\nExecStart={command}\n", "/etc/systemd/system/etcd.service")
-            # The machine that the image was made of has been set up before.
+            # The image comes from a machine on which setup has already run.
             node.run("sh", "-ec", "rm -rf /etc/systemd/system/etcd.service.d; mkdir -p /data; systemctl daemon-reload; systemctl set-environment AWS_ENDPOINT_URL=" + AWS_URL)
             node.run("systemctl", "--no-block", "start", "etcd")
         self.await_service()
@@ -219,7 +219,7 @@ class SecureNodes(Nodes):
     def setUpClass(cls) -> None:
         super().setUpClass()
         cls.cloud.aws_cli(block("TLS", "create-secret"))
-        os.environ["AWS_ENDPOINT_URL"] = AWS_URL  # also for what runs on machines
+        os.environ["AWS_ENDPOINT_URL"] = AWS_URL  # commands on the machines inherit it
 
     def install_command(self, role: str = "") -> list[str]:
         options = {"role": role or self.role, "group": GROUP, "etcd": "/root/etcd.tar.gz", "etcd-sha256": self.etcd_sum}
@@ -229,7 +229,7 @@ class SecureNodes(Nodes):
         return ["etcd-aws", "setup", *(part for name, value in options.items() for part in (f"--{name}", value))]
 
     def install(self, *machines: Machine) -> None:
-        """On all of them at the same time."""
+        """Installs on all machines in parallel."""
         for machine in machines:
             self.prepare(machine)
         for process in [machine.start(*self.install_command()) for machine in machines]:
@@ -241,20 +241,20 @@ class SecureNodes(Nodes):
 
     def run_block(self, machine: Machine, commands: str, **variables: str) -> str:
         """Runs commands of docs/runbooks.md on a machine."""
-        # etcdctl's own patience is meant for machines that do nothing else.
+        # etcdctl's default timeouts are too short for a busy machine.
         variables |= {"ETCDCTL_COMMAND_TIMEOUT": "30s", "ETCDCTL_DIAL_TIMEOUT": "10s"}
         exports = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in variables.items())
         return machine.run("bash", "-ec", f"{exports}{block('Start here', 'ETCDCTL_CACERT')}{commands}")
 
 
 class RunbookTest(SecureNodes):
-    """The runbooks of docs/runbooks.md. The other classes and test_scripts.py run what is not here."""
+    """Tests docs/runbooks.md. The other classes and test_scripts.py cover the remaining runbooks."""
 
     role = "once"
     release = "ETCD_34"
 
     def versions(self) -> set[str]:
-        """The versions of all members, as etcd tells them: 3.4."""
+        """The minor versions that the members report, such as 3.4."""
         return {".".join(self.etcdctl(node, "endpoint", "status")[0]["Status"]["version"].split(".")[:2]) for node in self.nodes}
 
     def test_1_aClusterOf34WithTlsForms(self) -> None:
@@ -264,10 +264,10 @@ class RunbookTest(SecureNodes):
         self.assertIn("=https://", self.peers_file(self.nodes[0]))
         self.etcdctl(self.nodes[0], "put", "greeting", "hello")
         plain = self.nodes[0].try_run("curl", "-sS", "-k", f"https://{self.nodes[1].address}:2379/version")
-        self.assertNotIn("etcdserver", plain)  # nothing without a certificate
+        self.assertNotIn("etcdserver", plain)  # a client certificate is required
 
     def upgrade(self, variable: str, command: str, succeeds: bool = True) -> str:
-        """Runs the command of the runbook on this machine, whose ssh enters the nodes, and answers what it said."""
+        """Runs a runbook command locally, with an ssh stub that enters the nodes. Returns its output."""
         archive, checksum = etcd_release(Path(self.directory.name), variable)
         for node in self.nodes:
             node.put(archive, "/root/etcd.tar.gz")
@@ -293,10 +293,10 @@ class RunbookTest(SecureNodes):
         self.assertIn("has the same keys as the cluster", self.nodes[0].run("bash", "-ec", tested))
 
     def test_3_anEtcdThatDoesNotStartIsReplacedByTheOldOneAndNoOtherNodeIsUpgraded(self) -> None:
-        # On the first node it is installed already, but not used yet.
+        # The first node already has this version installed, but does not run it yet.
         before = f'ssh root@{self.nodes[0].address} "etcd-aws setup --again --etcd $ETCD_ARCHIVE --etcd-sha256 $ETCD_SHA256"\n'
         command = block("Upgrade etcd", "ssh").replace("5m", "20s").strip()
-        said = self.upgrade("ETCD_34", f"{before}{command} || {command}", succeeds=False)  # whoever repeats it does not get further
+        said = self.upgrade("ETCD_34", f"{before}{command} || {command}", succeeds=False)  # a second attempt must also fail
         self.assertNotIn("\nupgraded\n", said)
         self.assertEqual(2, said.count("putting the old version and settings of etcd back"), said)
         self.await_healthy(*self.nodes)
@@ -322,7 +322,7 @@ class RunbookTest(SecureNodes):
             ("permission denied", f"{etcdctl} member add new --peer-urls=https://10.77.0.99:2380"),
             ("permission denied", f"{etcdctl} user add mallory:password"),
             ("permission denied", f"{curl} {remove} -H 'Authorization: {token}'"),
-            # The gateway calls etcd with the certificate of the node, which must not count.
+            # The gateway calls etcd with the node's certificate, which must not grant any permissions.
             ("user name is empty", f"{curl} {remove} -H Accept:"),
             ("curl: ", f"{curl} /root/json.pem --http1.1 https://{node.address}:2380/members"),
         ):
@@ -330,15 +330,15 @@ class RunbookTest(SecureNodes):
         self.assertEqual(len(self.nodes), len(self.members(node)))
 
     def write_all_the_time(self, node: Machine) -> subprocess.Popen[str]:
-        """Three clients that connect anew for each write, and note when it was done. Each writes keys of its own."""
+        """Starts three clients with separate keys. Each reconnects for every write and prints the time of each success."""
         endpoints = ",".join(f"https://{member.address}:2379" for member in self.nodes)
         loop = 'while [[ ! -e /root/enough ]]; do at=$(date +%s.%N); etcdctl put writes/$BASHPID/$at "" >/dev/null && date +%s.%N; sleep 1; done'
         export = f"{block('Start here', 'ETCDCTL_CACERT')}export ETCDCTL_ENDPOINTS={endpoints}"
         return node.start("bash", "-c", f"rm -f /root/enough\n{export}\nfor _ in 1 2 3; do {loop} & done; wait")
 
     def longest_pause(self, node: Machine, writer: subprocess.Popen[str]) -> float:
-        """For how long nobody could write. A single write may take longer: etcd drops those under way when its leader changes. None that was
-        confirmed may be lost."""
+        """The longest time without a successful write. Also checks that no acknowledged write was lost.
+        A single write may take longer, because etcd drops pending writes when its leader changes."""
         node.run("touch", "/root/enough")
         times = sorted(float(line) for line in writer.communicate(timeout=60)[0].splitlines() if re.fullmatch(r"\d+\.\d+", line))
         self.assertGreaterEqual(self.etcdctl(node, "get", "writes/", "--prefix", "--keys-only")["count"], len(times))
@@ -347,7 +347,7 @@ class RunbookTest(SecureNodes):
         return longest
 
     def signer(self, node: Machine) -> str:
-        """Who has signed the certificate that etcd shows to clients."""
+        """The issuer of the certificate that etcd presents to clients."""
         return node.run("sh", "-c", f"openssl s_client -connect {node.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -issuer")
 
     def test_3_aNewAuthorityReplacesTheOldOneWhileClientsWrite(self) -> None:
@@ -368,11 +368,11 @@ class RunbookTest(SecureNodes):
             self.assertEqual("1", node.run("grep", "-c", "BEGIN", "/etc/etcd-aws/pki/ca.pem").strip())
             call = f"cd /etc/etcd-aws/pki; curl -sS --cacert ca.pem --cert node.pem --key node-key.pem https://{node.address}:2379/v3/auth/user/list"
             self.assertIn("invalid auth token", node.run("sh", "-c", f"{call} -d '{{}}' -H 'Authorization: {leaked}'"))
-        # It is under 2 s, but other tests may take all processors for longer.
+        # The pause is normally under 2 s, but other tests may occupy all CPUs for longer.
         self.assertLess(self.longest_pause(self.nodes[1], writer), 5)
 
     def replace(self, *lost: Machine) -> None:
-        """These are lost with their disks, and the group launches others."""
+        """Destroys these machines and their disks, and launches replacements."""
         for machine in lost:
             machine.destroy()
             self.nodes.remove(machine)
@@ -380,7 +380,7 @@ class RunbookTest(SecureNodes):
         self.nodes += self.cloud.boot(*(self.cloud.aws.launch() for _ in lost))
 
     def await_restored(self) -> None:
-        """All nodes are members of the restored cluster, which the group's mark names."""
+        """Waits until all nodes are members of the restored cluster, and checks the group's mark."""
         self.await_healthy(*self.nodes, seconds=120)
         self.assertIn("hello", self.nodes[-1].run(*self.etcdctl_command("get", "greeting")))
         cluster = f"{self.etcdctl(self.nodes[0], 'member', 'list')['header']['cluster_id']:x}"
@@ -396,7 +396,7 @@ class RunbookTest(SecureNodes):
         self.await_restored()
 
     def await_refusal(self, node: Machine) -> None:
-        """No cluster is formed over one that was."""
+        """Waits until the node refuses to form a new cluster in a group that has had one."""
         self.await_message(node, "the group has had a cluster, but none of its members answers")
 
     def test_5_whenAllNodesAreLostTheClusterComesBackFromASnapshot(self) -> None:
@@ -427,7 +427,7 @@ class RunbookTest(SecureNodes):
 
 
 class PeriodicTest(SecureNodes):
-    """Machines that also run the periodic mode, in a group with lifecycle hooks."""
+    """Machines that also run periodic mode, in a group with lifecycle hooks."""
 
     role = "member"
     proxy: Machine
@@ -472,7 +472,7 @@ class PeriodicTest(SecureNodes):
         self.assertEqual("0", self.main_pid(node, "etcd-aws"))
         self.assertEqual(etcd, self.main_pid(node, "etcd"))
         self.assertEqual(before, node.run("sh", "-c", "sha256sum /etc/etcd-aws/*.* /etc/systemd/system/etcd.service*/*"))
-        node.run("systemctl", "--no-block", "restart", "etcd")  # which never starts without etcd-aws
+        node.run("systemctl", "--no-block", "restart", "etcd")  # etcd never starts without etcd-aws
         wait_until(lambda: "etcd-aws: No such file" in node.journal("etcd"), 30, "etcd waits for the package")
         self.install_package(node, RPM)
         node.run("etcd-aws", "setup", "--again")
@@ -480,7 +480,7 @@ class PeriodicTest(SecureNodes):
         self.await_active(node)
 
     def await_archive(self, node: Machine) -> None:
-        """The package makes the class archive anew, with what the processors have left."""
+        """The package rebuilds the class archive at low priority."""
         wait_until(lambda: "classes.jsa" in node.try_run("ls", "/var/cache/etcd-aws"), 60, f"{node.instance} has a class archive")
 
     def test_2_aChangedSettingRestartsThePeriodicModeAndANewEtcdDoesNot(self) -> None:
@@ -516,7 +516,7 @@ class PeriodicTest(SecureNodes):
         type(self).proxy = proxy
 
     def test_2_whatARunbookBeginsWithAnswersAndAPlanByHandDecidesAsTheServiceDoes(self) -> None:
-        # The doctor finds that there are no snapshots here, and says so by its exit code.
+        # doctor exits with an error, because this cluster has no snapshots.
         commands = block("Start here", "systemctl status etcd-aws etcd").replace("etcd-aws doctor ", "etcd-aws doctor || true ")
         told = self.run_block(self.nodes[0], commands)
         for found in ("ok    metadata: ", "FAIL  snapshots: ", "Active: active (running)", "rule:     continue-as-member", "IS LEARNER", "RAFT TERM"):
@@ -572,7 +572,7 @@ class PeriodicTest(SecureNodes):
 
     def test_7_aNodeThatTheUserDataOfTheTemplateMakesReplacesOneThatEnds(self) -> None:
         leaving = self.nodes.pop(0)
-        self.cloud.disks = self.cloud.rootfs  # the operating system and Java alone
+        self.cloud.disks = self.cloud.rootfs  # only the operating system and Java
         self.cloud.aws.ask(f"retire {leaving.instance}")
         fresh = self.launch()
         self.nodes.append(fresh)
@@ -583,7 +583,7 @@ class PeriodicTest(SecureNodes):
         type(self).etcd, type(self).etcd_sum = etcd_release(Path(self.directory.name), "ETCD_36")
         fresh.put(self.etcd, "/root/etcd.tar.gz")
         fresh.write(CURL.replace("AWS_URL", AWS_URL), "/usr/local/bin/curl", 0o755)
-        os.environ.pop("AWS_ENDPOINT_URL")  # what the user data run asks AWS itself
+        os.environ.pop("AWS_ENDPOINT_URL")  # the user data must use the default AWS endpoints
         for call in ("create-log-group", "create-log-stream --log-stream-name audit"):
             self.cloud.aws_cli(f"aws logs {call} --log-group-name /etcd-aws/etcd")
         self.cloud.aws_cli(f"aws s3 mb s3://{PSEUDO['SnapshotBucket']}")
@@ -598,7 +598,7 @@ class PeriodicTest(SecureNodes):
         self.assertEqual("[Time]\nNTP=169.254.169.123\n", fresh.run("cat", "/etc/systemd/timesyncd.conf.d/ec2.conf"))
         self.assertIn(f"making a file system on {disk.path}", said)
         self.assertEqual(f"{disk.path} ext4", fresh.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
-        self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack goes on
+        self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack update continues
         self.assertRegex(fresh.run("cat", "/root/told"), f"StackName=etcd .*UniqueId={fresh.instance} .*Status=SUCCESS")
         wait_until(lambda: "ok" in self.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), 30, "the load balancer sees a healthy member")
         events = "aws logs get-log-events --log-group-name /etcd-aws/etcd --log-stream-name audit --query 'events[].message' --output text"
@@ -610,7 +610,7 @@ class PeriodicTest(SecureNodes):
         fresh.run("sh", "-ec", "systemctl stop etcd-aws etcd; umount /var/lib/etcd")
         self.prepare(fresh)
         self.assertNotIn("making a file system", fresh.run("etcd-aws", "setup", "--again"))
-        self.await_healthy(*self.nodes)  # with the data that it had
+        self.await_healthy(*self.nodes)  # the node has kept its data
         fresh.run("systemctl", "start", "etcd-aws-metrics.service")
         sent = self.cloud.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --dimensions Name=Group,Value=etcd --output text")
         self.assertIn("Ready", sent)
@@ -630,7 +630,7 @@ class PeriodicTest(SecureNodes):
         self.assertEqual(11, len(units))
         for name in units:
             self.assertEqual("", node.run("systemd-analyze", "verify", name), name)
-        # etcd 2 itself cannot be had: its unit is a stand-in.
+        # etcd 2 is not available, so its unit is a stub.
         node.run("mkdir", "-p", "/run/systemd/system/etcd2.service.d")
         node.put(LAB.parent / "systemd/etcd2.service.d/etcd-aws.conf", "/root/etcd-aws.conf")
         node.run("mv", "/root/etcd-aws.conf", "/run/systemd/system/etcd2.service.d")
@@ -647,7 +647,7 @@ class PeriodicTest(SecureNodes):
 
 
 class BlankDisk:
-    """A disk that nobody has written to: memory, which Linux shows as a disk."""
+    """A blank block device in memory (zram)."""
 
     def __init__(self) -> None:
         if not Path("/sys/class/zram-control").is_dir():

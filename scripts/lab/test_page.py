@@ -16,7 +16,7 @@ from browser import Browser
 
 ROOT = Path(__file__).resolve().parents[2]
 JAR = ROOT / "target/etcd-aws.jar"
-# Other tests may run beside these, on a machine of two processors.
+# Other tests may run at the same time on a machine with two CPUs.
 SOON = 300
 
 
@@ -61,7 +61,7 @@ class Sandbox:
         self.browser.click("button", button)
 
     def lose_a_node(self) -> float:
-        """Returns after how many seconds the page shows it. The node is back then."""
+        """Isolates a node and reconnects it. Returns the seconds until the page showed the failure."""
         node = re.findall(r"node \d+", self.text())[0]
         self.click(f"Isolate: {node}")
         shown = self.wait(lambda: self.reads("heading", "Degraded: 2 of 3 voters healthy, none can fail"))

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Runs the program with the policy that scripts/iam-policy prints (test_templates.py: the same that the templates hold),
-with moto enforcing it, and with each action taken away: LAB_PYTHON scripts/lab/test_permissions.py [-v]
+"""Runs the program with the policy from scripts/iam-policy, and with each action removed in turn. moto enforces the policy.
+test_templates.py checks that the templates match it. Usage: LAB_PYTHON scripts/lab/test_permissions.py [-v]
 
-Wants DEPLOY_JAR, ETCD_35 and JAVA_25 in the environment, see test-deploy.
+Requires DEPLOY_JAR, ETCD_35 and JAVA_25 in the environment, see test-deploy.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ DENIED = {
 }
 GROUP = "etcd"
 AWS_FAILED = 5
-PATIENCE_SECONDS = 180  # other tests may run beside
+PATIENCE_SECONDS = 180  # other tests may run at the same time
 
 
 def policy(what: str, *more: str) -> dict[str, Any]:
@@ -60,7 +60,7 @@ def without(document: dict[str, Any], action: str) -> dict[str, Any]:
 
 
 class PermissionsTest(unittest.TestCase):
-    """What the program may do on an instance with the role, and what it says where it may not."""
+    """Checks that the role's permissions are sufficient, and that the program reports missing ones."""
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -71,7 +71,7 @@ class PermissionsTest(unittest.TestCase):
         moto.settings.INITIAL_NO_AUTH_ACTION_COUNT = 0
         # moto rejects the signature of any query with a slash in it. SeaweedFS checks signatures for S3 in SnapshotIT.
         S3IAMRequest.check_signature = lambda self: None
-        # All start from one archive of the program's classes.
+        # All tests share one class archive.
         shared = tempfile.TemporaryDirectory()
         cls.addClassCleanup(shared.cleanup)
         cls.settings = {
@@ -94,7 +94,7 @@ class PermissionsTest(unittest.TestCase):
         document = copy.deepcopy(document)
         for statement in document["Statement"]:
             if "s3:" not in str(statement["Action"]):
-                statement["Resource"] = "*"  # moto knows the resources of calls to S3 alone
+                statement["Resource"] = "*"  # moto checks resources only for S3
         IAM.put_role_policy("node", "etcd-aws", json.dumps(document))
 
     def metadata(self, request: Request) -> Response:
@@ -136,7 +136,7 @@ class PermissionsTest(unittest.TestCase):
 
     @contextlib.contextmanager
     def program(self) -> Iterator[Path]:
-        """The program and its etcd, and the program's log."""
+        """Runs the program and its etcd, and yields the program's log."""
         log = Path(self.directory.name) / "log"
         settings = {
             "ETCD_AWS_RECONCILE_INTERVAL": "1s", "ETCD_AWS_MANAGEMENT_ADDRESS": "off", "ETCD_AWS_PEERS_FILE_EXTENDED": "true",

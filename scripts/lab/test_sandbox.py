@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Asks the sandbox's AWS and an unchanged moto the same questions. moto must confirm all that the sandbox says."""
+"""Sends the same requests to the sandbox's AWS and to an unchanged moto. moto must confirm each of the sandbox's responses."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def create_group(scaling: Any, ec2: Any) -> None:
 
 
 def answers(scaling: Any, ec2: Any, address_filter: str) -> dict[str, Any]:
-    """The answers by question, with placeholders for the ids and addresses that each side makes up."""
+    """The responses by request, with placeholders for generated ids and addresses."""
     instance = ec2.describe_instances()["Reservations"][0]["Instances"][0]
     ids = [instance["InstanceId"], "i-0000000f"]
     found = {

@@ -34,14 +34,14 @@ from test_templates import SUM, Rendering, Template
 ROOT = Path(__file__).resolve().parents[2]
 SCRIPTS = ROOT / "scripts"
 CERTIFICATES = SCRIPTS / "systemd/etcd-aws-certificates"
-PATIENCE_SECONDS = 180  # other tests may run beside
+PATIENCE_SECONDS = 180  # other tests may run at the same time
 PUBLIC = (
     "setup", "package", "etcd-aws", "endpoints", "deploy", "destroy", "iam-policy",
     "systemd/etcd-aws-metrics", "systemd/aws-request", "systemd/etcd-aws-audit", "systemd/etcd-aws-certificates",
 )  # fmt: skip
 
 
-AMD64, ARM64 = 0x3E, 0xB7  # how ELF calls them
+AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
 
 
@@ -55,8 +55,6 @@ def run(*command: str | Path, code: int = 0, text: str = "", **environment: str)
 
 
 class HelpTest(unittest.TestCase):
-    """What all scripts do alike."""
-
     def test_everyScriptTellsHowItIsUsed(self) -> None:
         for name in PUBLIC:
             option = "--launcher-help" if name == "etcd-aws" else "--help"
@@ -68,8 +66,6 @@ class HelpTest(unittest.TestCase):
 
 
 class EndpointsTest(unittest.TestCase):
-    """What endpoints makes of a peers file."""
-
     def setUp(self) -> None:
         self.directory = tempfile.TemporaryDirectory()
         self.addCleanup(self.directory.cleanup)
@@ -121,8 +117,6 @@ class EndpointsTest(unittest.TestCase):
 
 
 class UnitsTest(unittest.TestCase):
-    """What systemd runs as root."""
-
     def test_rootRunsNothingThatEtcdsUserCanChange(self) -> None:
         units = {path.relative_to(SCRIPTS / "systemd"): path.read_text() for path in (SCRIPTS / "systemd").rglob("*.*") if path.is_file()}
         as_root = {str(name) for name, text in units.items() if "[Service]" in text and "\nUser=etcd\n" not in text}
@@ -135,7 +129,7 @@ class UnitsTest(unittest.TestCase):
 
 
 class SetupTest(unittest.TestCase):
-    """Functions of setup, with stand-ins for what they call."""
+    """Tests functions of setup, with stubs for the commands that they call."""
 
     def call(self, commands: str, code: int = 0) -> str:
         return run("bash", "-c", f". {SCRIPTS}/setup\n{commands}", code=code)
@@ -190,7 +184,7 @@ class SetupTest(unittest.TestCase):
         self.assertIn("goes on", said)
 
     def tell_stack(self, error: str, code: int) -> str:
-        """What it says when CloudFormation refuses its signal with an error."""
+        """Returns setup's output when CloudFormation rejects the signal with this error."""
         answer = f"<ErrorResponse>\n<Code>{error}</Code>\n<Message>refused</Message></ErrorResponse>"
         command = 'aws_request() { if [[ $1 == metadata ]]; then echo i-1; else printf %s "$ANSWER"; return 22; fi; }\n'
         return self.call(f"AWS_REQUEST=aws_request ANSWER={shlex.quote(answer)}; {command}signal=etcd/Group\ntell_stack SUCCESS", code=code)
@@ -211,7 +205,7 @@ class SetupTest(unittest.TestCase):
 
 
 class CertificatesTest(unittest.TestCase):
-    """The certificates of a cluster, with stand-ins for root's directories and for AWS."""
+    """Tests etcd-aws-certificates, with stubs for root's directories and for AWS."""
 
     def setUp(self) -> None:
         self.directory = tempfile.TemporaryDirectory()
@@ -227,7 +221,7 @@ class CertificatesTest(unittest.TestCase):
         return run("bash", "-ec", f". {self.own}/certificates\n{commands}", code=code, **environment)
 
     def renew(self, *names: str, days: int = 0, code: int = 0) -> str:
-        """Renews the certificate of this node after some days, and answers which files were replaced."""
+        """Renews this node's certificate as if `days` had passed. Returns the replaced files."""
         options = ["--tls-authority", f"{self.own}/authority.pem", *(part for name in names for part in ("--tls-name", name))]
         (self.own / "setup.options").write_text("\n".join(options) + "\n")
         return self.call("main renew", code=code, DAYS=str(days)).replace(f"{self.own}/pki/", "")
@@ -242,11 +236,11 @@ class CertificatesTest(unittest.TestCase):
             self.assertIn("does match", self.certificate("-checkhost", name))
         self.assertIn("does match", self.certificate("-checkip", "10.0.0.1"))
         self.assertIn("does NOT match", self.certificate("-checkhost", "other.example.internal"))
-        self.assertEqual("subject=O = etcd\n", self.certificate("-subject"))  # etcd takes a common name for a user
+        self.assertEqual("subject=O = etcd\n", self.certificate("-subject"))  # etcd treats a common name as a user name
 
     def test_itIsMadeAnewForAnotherNameAndWhenTwoThirdsOfItsLifeAreOver(self) -> None:
         self.assertEqual("node-key.pem node.pem ca.pem client-ca.pem client.pem token token-key.pem".split(), self.renew().split())
-        self.assertEqual("node.pem\n", self.renew("one.internal"))  # with the key that it had
+        self.assertEqual("node.pem\n", self.renew("one.internal"))  # the key stays the same
         self.assertEqual("", self.renew("one.internal", days=200))
         self.assertEqual("node.pem\n", self.renew("one.internal", days=250))
         before = self.certificate("-serial")
@@ -278,7 +272,7 @@ class CertificatesTest(unittest.TestCase):
         (self.own / "member").mkdir()
         self.assertIn("contains the authority of another cluster; nothing was changed", self.renew(code=1))
         (self.own / "member").rmdir()
-        self.assertIn("ca.pem", self.renew().split())  # it was off, or is new
+        self.assertIn("ca.pem", self.renew().split())  # the node was off, or is new
 
     def test_aClientsCertificateIsNeitherThatOfAMemberNorDoesItSign(self) -> None:
         self.renew()
@@ -287,13 +281,13 @@ class CertificatesTest(unittest.TestCase):
         verify = ["openssl", "verify", "-purpose", "sslclient", "-CAfile"]
         run(*verify, self.own / "pki/client-ca.pem", client)
         self.assertIn("unable to get local issuer", run(*verify, self.own / "pki/ca.pem", client, code=2))
-        # What is signed with all that a client has is accepted nowhere.
+        # A certificate that a client has signed must be rejected.
         signed = f"work={self.own}; {{ echo members:; cat {client}; }} >$work/authority; new_key >$work/key; sign members 1 /O=etcd $work/key </dev/null"
         (self.own / "signed.pem").write_text(self.call(signed))
         run(*verify, self.own / "pki/client-ca.pem", "-untrusted", client, self.own / "signed.pem", code=2)
 
     def test_ofTwoThatReplaceTheSameVersionTheFirstSucceeds(self) -> None:
-        # In place of Secrets Manager, this keeps one secret without a value, and its versions.
+        # A Secrets Manager stub with one versioned secret, which is empty at first.
         secret = self.own / "secret"
         (self.own / "aws-request").write_text(
             "#!/bin/bash\nrequest=${@: -1}; request=$(<${request#@}) secret=%s\ncase \"$*\" in\n" % secret
@@ -311,7 +305,7 @@ class CertificatesTest(unittest.TestCase):
         self.assertEqual("third\\n", secret.read_text())
 
     def start_etcd(self, port: int) -> list[str]:
-        """Starts etcd as install configures it, and answers how to call it."""
+        """Starts etcd as setup configures it, and returns the command to call it."""
         script = self.own / "certificates"
         script.write_text(script.read_text().replace("127.0.0.1:2379", f"127.0.0.1:{port}"))
         pki, client, peer = self.own / "pki", f"https://127.0.0.1:{port}", f"https://127.0.0.1:{port + 1}"
@@ -361,8 +355,6 @@ class CertificatesTest(unittest.TestCase):
 
 
 class BundleTest(unittest.TestCase):
-    """What deploy packs."""
-
     def test_theSameContentGivesTheSameBundle(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
             for package in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm"):
@@ -377,7 +369,7 @@ class BundleTest(unittest.TestCase):
     def test_aNewClusterGetsAnEtcdWithoutKnownFaults(self) -> None:
         version = re.search(r"(?m)^readonly ETCD_VERSION=(\d+)\.(\d+)\.(\d+)$", (SCRIPTS / "deploy").read_text())
         assert version
-        # 3.5.16 loses promoted learners and has known CVEs. The way to 3.7 starts at 3.6.11.
+        # 3.5.16 loses promoted learners and has known CVEs. An upgrade to 3.7 requires 3.6.11 or later.
         self.assertGreaterEqual(tuple(int(part) for part in version.groups()), (3, 6, 11))
         for template in (SCRIPTS.parent / "cloudformation").glob("*.yaml"):
             self.assertNotRegex(template.read_text(), r"etcd-v\d", template.name)
@@ -397,7 +389,7 @@ def resolve(node: Any, conditions: Rendering) -> Any:
 
 
 def body_of(template: str, values: dict[str, str]) -> str:
-    """A template without what moto does not know: conditions in policies and outputs, and Fn::Cidr."""
+    """A template without the features that moto lacks: conditions in policies and outputs, and Fn::Cidr."""
     whole = Template(template)
     loaded, rendering = whole.content, Rendering(whole, values)
     for section in ("Resources", "Outputs"):
@@ -417,7 +409,7 @@ def body_of(template: str, values: dict[str, str]) -> str:
 
 
 def elf(machine: int) -> bytes:
-    """The head of a program for this kind of machine."""
+    """An ELF header for this machine type."""
     return b"\x7fELF".ljust(18, b"\0") + bytes([machine, 0])
 
 
@@ -431,7 +423,7 @@ def archive(file: Path, name: str, content: bytes) -> Path:
 
 
 class AwsRequestTest(unittest.TestCase):
-    """Requests that curl signs, checked with what the AWS CLI signs with."""
+    """Checks curl's signatures against the AWS CLI's signer."""
 
     def test_theSignatureIsTheOneThatAwsExpects(self) -> None:
         received: list[tuple[str, str, dict[str, str], bytes]] = []
@@ -486,8 +478,8 @@ class StackTest(unittest.TestCase):
         }  # fmt: skip
         self.directory = tempfile.TemporaryDirectory()
         self.addCleanup(self.directory.cleanup)
-        # All calls are noted. moto knows no protection of stacks: that call is not made. What stands in `answers` is done
-        # in place of a call with that word.
+        # The wrapper records all calls. It skips termination protection, which moto does not support. A file in `answers`
+        # runs instead of any call that contains its name.
         self.calls, self.answers = Path(self.directory.name) / "calls", Path(self.directory.name) / "answers"
         self.answers.mkdir()
         cli = Path(self.directory.name) / "aws"
@@ -498,7 +490,7 @@ class StackTest(unittest.TestCase):
             f'PATH={os.environ["PATH"]} exec aws "$@"\n'
         )
         cli.chmod(0o755)
-        # What is downloaded from elsewhere.
+        # The files that the curl stub serves.
         self.downloads = Path(self.directory.name) / "downloads"
         self.downloads.mkdir()
         curl = Path(self.directory.name) / "curl"
@@ -506,7 +498,7 @@ class StackTest(unittest.TestCase):
         curl.chmod(0o755)
         self.environment["PATH"] = f"{self.directory.name}:{os.environ['PATH']}"
         self.template = Path(self.directory.name) / "template.yaml"
-        # moto knows no Fn::Cidr and no conditions in policies: what is tested here are the scripts.
+        # A minimal template is enough to test the scripts. moto supports neither Fn::Cidr nor conditions in policies.
         self.template.write_text(
             "Parameters:\n  Size: {Type: String, Default: '10.9.0.0/16'}\n"
             "Resources:\n  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: !Ref Size}}\nOutputs:\n  Id: {Value: !Ref Vpc}\n"
@@ -528,7 +520,7 @@ class StackTest(unittest.TestCase):
         self.assertIn("AWS::EC2::VPC", said)
         self.assertIn("CREATE_COMPLETE", self.status())
         self.assertIn("--stack-name try --enable-termination-protection", self.calls.read_text())
-        # The change sets of nested stacks would hold placeholders for outputs to come, which their parameters refuse.
+        # Change sets of nested stacks would contain placeholders for future outputs, which their parameters reject.
         self.assertNotIn("--include-nested-stacks", self.calls.read_text())
 
     def test_aTemplateThatWouldDeleteTheGroupIsRefused(self) -> None:
@@ -543,7 +535,7 @@ class StackTest(unittest.TestCase):
         self.assertEqual("CREATE_COMPLETE", self.status())
 
     def answer_once(self, call: str, commands: str) -> None:
-        """What the AWS CLI does when it is called so, the first time."""
+        """Runs these commands instead of the next matching AWS CLI call."""
         (self.answers / call).write_text(f'rm "$answer"\n{commands}\n')
 
     def test_aStackIsWaitedForLongerThanTheCliDoes(self) -> None:
@@ -603,7 +595,7 @@ class StackTest(unittest.TestCase):
         return json.loads(run("aws", *arguments, "--output", "json", **self.environment))
 
     def put_template(self, name: str, values: dict[str, str]) -> Path:
-        """A template as moto knows it. A list that stays as it is when a stack is updated is too much for it."""
+        """Writes a template that moto supports. moto cannot keep a list parameter during a stack update."""
         place = Path(self.directory.name) / f"cloudformation/{name}.yaml"
         place.parent.mkdir(exist_ok=True)
         subnets = json.dumps(values.pop("SubnetIds", "").split(","))
@@ -613,7 +605,7 @@ class StackTest(unittest.TestCase):
         return place
 
     def release(self, name: str, machine: int = AMD64) -> str:
-        """Puts a release of etcd to where it is downloaded from, and answers its SHA-256."""
+        """Offers an etcd release for download, and returns its SHA-256."""
         checksum = hashlib.sha256(archive(self.downloads / name, "etcd-linux/etcd", elf(machine) + name.encode()).read_bytes()).hexdigest()
         with (self.downloads / "SHA256SUMS").open("a") as sums:
             sums.write(f"{checksum}  {name}\n")
@@ -628,7 +620,7 @@ class StackTest(unittest.TestCase):
         return [entry["Key"] for entry in self.aws("s3api", "list-objects-v2", "--bucket", bucket).get("Contents", [])]
 
     def etcd_template(self) -> Path:
-        """Parameters as those of the members, and a resource that moto knows."""
+        """A template with parameters like those of etcd-peers.yaml, and a resource that moto supports."""
         names = {"BundleUrl": "", "BundleSha256": "", "EtcdUrl": "", "EtcdSha256": "", "Architecture": "\n    Default: amd64"}
         parameters = "".join(f"  {name}:\n    Type: String{default}\n" for name, default in names.items())
         template = Path(self.directory.name) / "etcd.yaml"
@@ -652,7 +644,7 @@ class StackTest(unittest.TestCase):
         self.assertIn(f"does not have the SHA-256 {SUM}; nothing was changed", said)
         self.calls.write_text("")
         self.script(*create, "--parameter", f"BundleSha256={SUM}")
-        self.assertNotIn("download", self.calls.read_text())  # what the stack has stays
+        self.assertNotIn("download", self.calls.read_text())  # the stack keeps its etcd
         self.assertEqual(told | {"BundleSha256": SUM}, self.given("etcd"))
 
     def test_theNewestImageIsLookedUpOnceAndThenOnlyIfAskedFor(self) -> None:
@@ -731,13 +723,13 @@ class StackTest(unittest.TestCase):
         told = self.given("etcd")
         self.assertEqual(("5", f"s3://bucket/a/etcd-{old}.tar.gz", old), (told["ClusterSize"], told["EtcdUrl"], told["EtcdSha256"]))
         self.assertIn(f"a/etcd-{new}.tar.gz", self.objects("bucket"))
-        self.assertEqual(values["BundleUrl"], told["BundleUrl"])  # what an update does not name stays
+        self.assertEqual(values["BundleUrl"], told["BundleUrl"])  # an update keeps the other parameters
 
 
 class DocumentationTest(unittest.TestCase):
-    """That the documentation fits the program, and that tests run all commands of the runbooks."""
+    """Checks that the documentation matches the program, and that tests run all runbook commands."""
 
-    # As the document says: no registry has the releases that it takes.
+    # No registry has the releases that this runbook requires.
     BY_HAND = "Upgrade from etcd 2"
 
     def test_everyCommandOfTheRunbooksIsRunByATest(self) -> None:

@@ -22,17 +22,17 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Changes a jar so that its lambdas are no longer serializable. Every lambda of Scala is, and Java makes the class of such a one
- * anew at each start, since archives of classes cannot hold it. Nothing in this program serializes a lambda.
+ * Rewrites a jar so that its lambdas are not serializable. All Scala lambdas are serializable. The class archive cannot
+ * hold such lambdas, so Java generates their classes at each start. etcd-aws never serializes a lambda.
  *
- * <p>Archives cannot hold classes that were compiled for Java 5 either, such as picocli's: these get the form of Java 8.
+ * <p>The archive cannot hold classes compiled for Java 5 either, such as picocli's, so they are upgraded to Java 8.
  *
- * <p>A step of the build, run from its source: {@code java -cp asm.jar PlainLambdas.java some.jar}.
+ * <p>The build runs this step from source: {@code java -cp asm.jar PlainLambdas.java some.jar}.
  */
 public final class PlainLambdas {
     private static final String FACTORY = "java/lang/invoke/LambdaMetafactory";
 
-    /** Those of {@code LambdaMetafactory}. */
+    /** The flags of {@code LambdaMetafactory}. */
     private static final int FLAG_SERIALIZABLE = 1;
 
     private static final int FLAG_BRIDGES = 4;
@@ -78,7 +78,7 @@ public final class PlainLambdas {
         if (version < CLASS_VERSION_WITH_LAMBDAS) {
             return bytes;
         }
-        // What is not touched is copied as it is.
+        // Copies the unchanged parts as they are.
         ClassWriter writer = new ClassWriter(reader, 0);
         reader.accept(
                 new ClassVisitor(Opcodes.ASM9, writer) {
@@ -91,7 +91,7 @@ public final class PlainLambdas {
         return writer.toByteArray();
     }
 
-    /** Adds what the verifier of newer Javas reads, and says so in the version. */
+    /** Adds the stack map frames that newer verifiers require, and raises the class version. */
     private byte[] modernized(ClassReader reader) {
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_FRAMES) {
             @Override
@@ -111,7 +111,7 @@ public final class PlainLambdas {
         return writer.toByteArray();
     }
 
-    /** Puts the short form of each call in place of the long one that makes a serializable lambda. */
+    /** Replaces the {@code altMetafactory} calls of serializable lambdas with plain {@code metafactory} calls. */
     private final class CallSites extends MethodVisitor {
         CallSites(MethodVisitor next) {
             super(Opcodes.ASM9, next);
@@ -128,8 +128,9 @@ public final class PlainLambdas {
     }
 
     /**
-     * Whether the lambda's interface is all that is asked for. The details are its method's type, the code, that one's type,
-     * flags, and with {@code FLAG_BRIDGES} how many and which further types of the method there are to be.
+     * Whether the lambda needs {@code altMetafactory} only to be serializable. The details are the interface method's
+     * type, the implementation, the instantiated type and the flags. With {@code FLAG_BRIDGES}, the number of bridges
+     * and their types follow.
      */
     private boolean isPlainButForSerializing(String name, Type lambda, Handle bootstrap, Object... details) {
         if (!bootstrap.getOwner().equals(FACTORY) || !bootstrap.getName().equals("altMetafactory")) {
@@ -150,7 +151,7 @@ public final class PlainLambdas {
         return true;
     }
 
-    /** The methods, by name and type, that somebody who holds the interface can call: its own and those of its parents. */
+    /** The names and descriptors of an interface's methods, including inherited ones. */
     private Set<String> methods(String type) {
         Set<String> known = methods.get(type);
         if (known != null) {

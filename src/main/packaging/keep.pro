@@ -1,21 +1,21 @@
-# What the packed jar keeps, for ProGuard: what can be reached from this program's own classes, and what is only ever found
-# by its name. Code is taken out, never changed: nothing is renamed or optimized.
+# ProGuard rules for the packed jar. They keep the code that is reachable from etcd-aws's classes or loaded by name.
+# ProGuard only removes code; it does not rename or optimize it.
 #
-# A class that goes missing shows in the integration tests, all of which run the packed jar, and in PackedJarIT, which looks
-# for every class that the configuration in the jar names, and has Java verify all that are in it.
+# The integration tests run the packed jar, so they detect missing classes. PackedJarIT also looks for every class that
+# the jar's configuration names, and verifies all classes in the jar.
 
 -dontobfuscate
 -dontoptimize
 -keepattributes *
 
-# Libraries name what is not in this jar on purpose: servlets, mail, other HTTP clients and TLS providers. They ask for it
-# by name and do without.
+# Libraries refer to optional classes that this jar omits on purpose: servlets, mail, other HTTP clients and TLS
+# providers. They work without them.
 -dontwarn
 -dontnote
 
 -keep class io.etcdaws.** { *; }
 
-# Found by reflection in every library: enumerations by name, fields by atomic updaters and the like, Scala's singletons.
+# Libraries access these by reflection: enum values, fields of atomic updaters, and Scala singletons.
 -keepclassmembers enum * {
     public static **[] values();
     public static ** valueOf(java.lang.String);
@@ -23,7 +23,7 @@
 -keepclassmembers class * { volatile <fields>; }
 -keepclassmembers class **$ { public static ** MODULE$; }
 
-# Pekko makes actors, and all that its configuration names, through whichever constructor fits.
+# Pekko creates actors and configured classes by reflection, through any matching constructor.
 -keepclassmembers class org.apache.pekko.** { <init>(...); }
 
 # Named in Pekko's configuration, or in its code.

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The directions in which packages may know each other. */
+/** Enforces the allowed dependencies between packages. */
 @AnalyzeClasses(packages = "io.etcdaws", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest

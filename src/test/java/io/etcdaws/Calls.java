@@ -8,13 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Calls to a fake, each of which is answered when the test says so. For a single thread.
+ * Calls to a fake, which stay pending until the test answers them. Not thread-safe.
  *
- * @param <Q> what is asked
+ * @param <Q> the request
  * @param <A> the answer
  */
 public final class Calls<Q, A> {
-    /** A call under way. */
     public record Call<Q, A>(Q question, CompletableFuture<A> answer) {}
 
     private final Queue<Call<Q, A>> open = new ArrayDeque<>();
@@ -25,7 +24,6 @@ public final class Calls<Q, A> {
         return answer;
     }
 
-    /** The next call. */
     public Call<Q, A> next() {
         return open.remove();
     }

@@ -4,7 +4,7 @@ import io.etcdaws.reconcile.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A clock that stands still until it is set forward. */
+/** A clock that only moves when the test advances it. */
 public final class HandClock implements SteadyClock {
     private volatile Instant now = Samples.T0;
     private volatile Duration set = Duration.ZERO;
@@ -19,7 +19,7 @@ public final class HandClock implements SteadyClock {
         return moment.plus(set);
     }
 
-    /** The machine's clock is set to be so much ahead. */
+    /** Sets how far the wall clock is ahead of this clock. */
     public void setMachine(Duration ahead) {
         set = ahead;
     }

@@ -6,8 +6,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 
 /**
- * An actor system without threads of its own: whoever tells a message runs what it causes, and time passes when the test says
- * so. What has not happened by then does not happen. All tests share it, because starting one takes longer than most tests.
+ * A deterministic actor system: messages are handled on the sender's thread, and only the test advances time. Nothing
+ * runs in the background. All tests share it, because starting one takes longer than most tests.
  */
 public final class OneThread {
     public static final ActorTestKit KIT = ActorTestKit.create(config());

@@ -23,10 +23,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/**
- * Every message that an actor's protocol permits has its handler: Java 17's compiler checks that of a switch, and of no
- * table of handlers.
- */
+/** Checks that each actor handles every message of its protocol. The compiler cannot check a table of handlers. */
 class ProtocolsTest {
     private static final Pattern HANDLER = Pattern.compile("\\.onMessage(?:Equals)?\\((\\w+)\\.class,");
 

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is seen in tests. Member n is at 10.0.0.n, on instance i-0000000a, b, c and so on; this node is the first. */
+/** Sample values for tests. Member n is at 10.0.0.n, on instance i-0000000a, b, c and so on; this node is the first. */
 public final class Samples {
     public static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
     public static final ClusterId CLUSTER = new ClusterId(0xc1);
@@ -96,7 +96,7 @@ public final class Samples {
         return new Member(new MemberId(id), name, List.of(PeerUrl.parse(url)), List.of(clientUrls), false);
     }
 
-    /** What a member of a healthy cluster tells; its leader is the first in the list. */
+    /** The state of a member of a healthy cluster. The first listed member is the leader. */
     public static PeerState serving(int self, Member... members) {
         return serving(CLUSTER, new MemberId(self), List.of(members), Optional.of(members[0].id()), true, false);
     }
@@ -123,7 +123,7 @@ public final class Samples {
                 PeerState.Api.V3);
     }
 
-    /** What a node with a peers file sees that remembers nothing. */
+    /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
         return new Observation(

@@ -27,12 +27,12 @@ import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 
-/** An HTTP server that answers or misbehaves as it is told, byte for byte, and remembers what it was asked. */
+/** An HTTP server that sends scripted responses or faults, byte for byte, and records the requests. */
 public final class ScriptedServer implements AutoCloseable {
     /**
-     * A request, with nothing decoded.
+     * A raw request.
      *
-     * @param connection the how manieth connection it came over, from 1
+     * @param connection the number of its connection, starting at 1
      */
     public record Request(String method, String target, List<String> headers, String body, int connection) {
         /** The value of the only header of that name. */
@@ -48,7 +48,7 @@ public final class ScriptedServer implements AutoCloseable {
         }
     }
 
-    /** What becomes of a connection after an answer. */
+    /** The state of the connection after an answer. */
     public enum Then {
         GOES_ON,
         HANGS,
@@ -56,7 +56,7 @@ public final class ScriptedServer implements AutoCloseable {
         IS_CLOSED
     }
 
-    /** What is done after a request: bytes are sent, and then something becomes of the connection. */
+    /** The bytes to send after a request, and the state of the connection afterwards. */
     public record Answer(String bytes, Then then) {}
 
     /** Accepts, reads, and never answers. */
@@ -86,7 +86,7 @@ public final class ScriptedServer implements AutoCloseable {
         daemon(this::acceptAll);
     }
 
-    /** Knows no path yet. */
+    /** Starts a server that answers 404 until a path is scripted. */
     public static ScriptedServer start() {
         return start(request -> text(404, "404 page not found\n"));
     }
@@ -95,10 +95,10 @@ public final class ScriptedServer implements AutoCloseable {
         return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1), behaviour);
     }
 
-    /** At 127.0.0.x; wants a client certificate. */
+    /** Listens at 127.0.0.x and requires a client certificate. */
     public static ScriptedServer tls(SSLContext context, int lastOctet) {
         ServerSocket socket = listen(context.getServerSocketFactory(), lastOctet);
-        // Before anybody accepts: the first connection is made as the socket is then.
+        // Must be set before the first accept, which copies the socket's settings.
         ((SSLServerSocket) socket).setNeedClientAuth(true);
         return new ScriptedServer(socket, request -> text(404, ""));
     }
@@ -155,7 +155,7 @@ public final class ScriptedServer implements AutoCloseable {
         return new Answer(bytes, Then.IS_CLOSED);
     }
 
-    /** From now on answers requests such as {@code GET /version} like this. */
+    /** Sets the answer to requests such as {@code GET /version}. */
     public ScriptedServer on(String methodAndPath, Answer answer) {
         return on(methodAndPath, request -> answer);
     }
@@ -165,7 +165,7 @@ public final class ScriptedServer implements AutoCloseable {
         return this;
     }
 
-    /** From now on answers everything else like this. */
+    /** Sets the answer to all other requests. */
     public ScriptedServer otherwise(Answer answer) {
         otherwise = request -> answer;
         return this;
@@ -179,7 +179,7 @@ public final class ScriptedServer implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + port());
     }
 
-    /** What it was asked: method, path and body of each. */
+    /** The method, path and body of each received request. */
     public List<String> asked() {
         return requests.stream()
                 .map(it -> (it.method() + " " + it.target() + " " + it.body()).trim())
@@ -241,7 +241,7 @@ public final class ScriptedServer implements AutoCloseable {
                 awaitHangUp(in);
             }
         } catch (IOException e) {
-            // A failed handshake or the client's end of the connection.
+            // The handshake failed, or the client closed the connection.
         }
     }
 

@@ -92,7 +92,7 @@ public sealed class AwsFailure extends RuntimeException permits MetadataFailure 
         return new AwsFailure(Kind.OTHER, action, action + " failed: " + shorten(cause), retryable, cause);
     }
 
-    /** What made a future fail, without its wrapper. */
+    /** Unwraps the failure of a future. */
     static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -27,7 +27,9 @@ import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 /** Reads the group and its instances from the Auto Scaling and EC2 APIs. */
 public final class AwsGroupSource implements GroupSource {
     private static final String BY_ID = "instance-id";
-    /** Covers the secondary addresses of every interface, where {@code private-ip-address} covers but one address. */
+    /**
+     * Covers the secondary addresses of every interface, whereas {@code private-ip-address} covers only one address.
+     */
     private static final String BY_IPV4 = "network-interface.addresses.private-ip-address";
 
     private static final String BY_IPV6 = "network-interface.ipv6-addresses.ipv6-address";
@@ -54,7 +56,7 @@ public final class AwsGroupSource implements GroupSource {
         connections.close();
     }
 
-    /** What can be done to the group, over the same connections. */
+    /** The actions on the group, which share this source's connections. */
     public AwsGroupActions actions() {
         return new AwsGroupActions(connections, settings);
     }
@@ -174,7 +176,7 @@ public final class AwsGroupSource implements GroupSource {
         });
     }
 
-    /** The instances that EC2 knows, of those with these ids. */
+    /** The instances with these ids that EC2 knows. */
     private CompletionStage<Map<InstanceId, Described>> byId(SdkCalls aws, Set<InstanceId> ids) {
         return aws.instances(BY_ID, ids.stream().map(InstanceId::value).sorted().toList())
                 .thenApply(found -> found.stream()

@@ -4,7 +4,10 @@ import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Transition;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the auto scaling group. One attempt each. Each gives what was done, for people; failures are {@link AwsFailure}s. */
+/**
+ * Changes the auto scaling group. One attempt each. Each returns a description for people; failures are {@link
+ * AwsFailure}s.
+ */
 public interface GroupActions {
     /** Sets the group's tag with its cluster. */
     CompletionStage<String> record(Node node, String group, String mark);

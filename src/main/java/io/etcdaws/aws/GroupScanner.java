@@ -70,7 +70,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
 
     public record LookUpFailed(AwsFailure failure) implements LookUpReply {}
 
-    /** A call or a pause has ended. What follows is done on this actor's thread. */
+    /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}
 
     private record ScanQuestion(Node node, Depth depth) {

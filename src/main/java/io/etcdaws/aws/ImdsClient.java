@@ -217,7 +217,7 @@ public final class ImdsClient implements InstanceMetadata {
                 return json.getAsJsonObject();
             }
         } catch (JsonParseException e) {
-            // Told below, with what was got.
+            // Reported below, with the received text.
         }
         throw unusable(path, body, "a JSON document");
     }
@@ -241,7 +241,7 @@ public final class ImdsClient implements InstanceMetadata {
                 return address;
             }
         } catch (IllegalArgumentException e) {
-            // Told below, with what was got.
+            // Reported below, with the received text.
         }
         throw unusable(path, text, ipv6 ? "an IPv6 address" : "an IPv4 address");
     }

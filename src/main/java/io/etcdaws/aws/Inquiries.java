@@ -58,7 +58,7 @@ final class Inquiries<Q, R> {
         return isNew;
     }
 
-    /** Has a request sent again after a pause, or ends it if that is of no use. */
+    /** Retries a request after a pause, or fails it if a retry would not help. */
     void failed(Q question, AwsFailure failure, Consumer<Duration> sendAgainAfter, R otherwise) {
         Inquiry<R> inquiry = open.get(question);
         if (inquiry == null || !failure.retryable() || ++inquiry.failures >= maxAttempts) {

@@ -27,7 +27,7 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
      */
     public record MetadataFailed(String message) implements Reply {}
 
-    /** A call or a pause has ended. What follows is done on this actor's thread. */
+    /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}
 
     private final InstanceMetadata metadata;

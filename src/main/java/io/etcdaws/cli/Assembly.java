@@ -171,7 +171,7 @@ final class Assembly {
         return RoundListener.ofObservations(seen -> keeper.tell(new DatabaseKeeper.Observed(seen)));
     }
 
-    /** Members save snapshots in the periodic mode, if there is a place for them. */
+    /** Members save snapshots in periodic mode if a location is configured. */
     private RoundListener backups(ActorContext<?> context, HttpEtcdClient etcdClient, EtcdSettings etcd) {
         if (!keepsMembers()) {
             return RoundListener.NONE;

@@ -38,10 +38,10 @@ final class CommandLineParser {
     record Play(SandboxOptions options) implements Parsed {}
 
     /**
-     * A snapshot is to be restored.
+     * Restore a snapshot.
      *
      * @param source which one
-     * @param until the latest snapshot must not be younger than this
+     * @param until the latest snapshot must not be newer than this
      * @param replace whether a cluster that serves may be replaced
      * @param confirmed whether the operator has confirmed it on the command line
      */
@@ -50,7 +50,7 @@ final class CommandLineParser {
             implements Parsed {}
 
     /**
-     * Snapshots are to be saved, listed, checked or deleted.
+     * Save, list, verify or delete snapshots.
      *
      * @param ifUpgrading whether nothing is done unless this node upgrades the cluster
      */
@@ -58,11 +58,11 @@ final class CommandLineParser {
             Invocation invocation, SnapshotRunner.Task task, Optional<String> target, boolean ifUpgrading)
             implements Parsed {}
 
-    /** Members are to be taken out of service for a moment. */
+    /** Take members out of service briefly. */
     record Maintain(Invocation invocation, MaintenanceRunner.Task task) implements Parsed {}
 
     /**
-     * This node and its cluster are to be checked.
+     * Check this node and its cluster.
      *
      * @param upgradeTo the version of etcd that is planned, if any
      */
@@ -330,7 +330,7 @@ final class CommandLineParser {
                 isSet(command, ifUpgrading));
     }
 
-    /** For a command that does its work and ends. */
+    /** For a command that does its work and exits. */
     private Invocation forCommand(ParseResult result) {
         return invocation(result, Mode.ONCE, isSet(result, dryRun), Optional.empty());
     }

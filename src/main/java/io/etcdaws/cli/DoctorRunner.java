@@ -59,7 +59,7 @@ final class DoctorRunner {
         return checks.stream().allMatch(Check::holds) ? ExitCode.DONE : ExitCode.UNHEALTHY;
     }
 
-    /** Without an observation, the reason is all that can be told. */
+    /** Without an observation, only the reason can be reported. */
     private List<Check> checks(Optional<EtcdVersion> upgradeTo) {
         try (GroupObserver observer = new GroupObserver(settings)) {
             Observation seen = observer.look();

@@ -51,7 +51,7 @@ final class GroupObserver implements AutoCloseable {
         return system;
     }
 
-    /** What one round sees. Changes nothing. */
+    /** Observes for one round. Changes nothing. */
     Observation look() throws CommandFailed {
         CompletableFuture<Observation> seen = new CompletableFuture<>();
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -93,7 +93,7 @@ final class GroupObserver implements AutoCloseable {
         return Assembly.drill(client(), settings.etcd());
     }
 
-    /** The metrics of the etcd at an address; empty if it does not tell them. */
+    /** The metrics of the etcd at an address; empty if it does not report them. */
     Optional<MemberMetrics> metrics(Address address) throws CredentialsException {
         try {
             return Optional.of(EtcdException.await(client().metrics(endpoint(address))));

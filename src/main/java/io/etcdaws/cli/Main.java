@@ -99,7 +99,7 @@ public final class Main {
         };
     }
 
-    /** A command that does its work and ends. */
+    /** A command that does its work and exits. */
     @FunctionalInterface
     private interface Command {
         ExitCode run(Settings settings) throws Exception;

@@ -27,7 +27,6 @@ import java.util.function.Function;
 
 /** Runs the commands that take members out of service for a moment. */
 final class MaintenanceRunner {
-    /** What can be done. */
     enum Task {
         /** Defragments the databases of all voters, each once. A member that was busy is up to date again within seconds. */
         DEFRAG(Duration.ofSeconds(15)),
@@ -89,7 +88,7 @@ final class MaintenanceRunner {
     /** A step, and what it was decided on. */
     private record Turn(MaintenanceStep step, Observation seen) {}
 
-    /** The first step that is not to wait. */
+    /** The first step that is not a wait. */
     private Turn await(Function<Observation, MaintenanceStep> plan) throws CommandFailed, InterruptedException {
         Turn turn = look(plan);
         while (turn.step() instanceof Wait wait) {

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes sure that the process ends. Blocked threads, for example in a credential process or a name lookup, could keep
+ * Makes sure that the process exits. Blocked threads, for example in a credential process or a name lookup, could keep
  * it alive, and so could shutdown hooks.
  */
 final class ProcessExit {

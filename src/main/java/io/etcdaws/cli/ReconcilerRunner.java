@@ -24,7 +24,7 @@ final class ReconcilerRunner implements Runner {
 
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
 
-    /** For a membership change when a signal arrives. The process ends within 5 s. */
+    /** For a membership change when a signal arrives. The process exits within 5 s. */
     private static final Duration TIME_TO_FINISH = Duration.ofSeconds(3);
 
     private static final Duration TIME_TO_STOP_BY_SIGNAL = Duration.ofMillis(1500);

@@ -5,7 +5,7 @@ import io.etcdaws.reconcile.ExitCode;
 @FunctionalInterface
 public interface Runner {
     /**
-     * Everything that it started has ended when it returns.
+     * Stops everything that it started before it returns.
      *
      * @throws Exception for a bug
      */

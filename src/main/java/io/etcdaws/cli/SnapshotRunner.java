@@ -24,7 +24,6 @@ import java.util.Optional;
 
 /** Runs the commands that save, list, verify and delete snapshots. */
 final class SnapshotRunner {
-    /** What can be done. */
     enum Task {
         SAVE,
         LIST,

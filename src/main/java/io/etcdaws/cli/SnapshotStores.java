@@ -16,7 +16,7 @@ final class SnapshotStores {
 
     private SnapshotStores() {}
 
-    /** Reads a location; empty if it is none. */
+    /** Parses a location; empty if it is invalid. */
     static Optional<URI> location(String text) {
         try {
             URI location = new URI(text);

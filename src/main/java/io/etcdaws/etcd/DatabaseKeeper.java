@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the free space in the members' databases back in the periodic mode, see {@link Defragmentation}. It takes one step after
+ * Reclaims free space in the members' databases in periodic mode, see {@link Defragmentation}. It takes one step after
  * a round, and the rounds go on meanwhile.
  */
 public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Command> {
@@ -35,7 +35,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
 
     public record Observed(Observation observation) implements Command {}
 
-    /** A step has ended. What follows is done on this actor's thread. */
+    /** A step has ended. The next one runs on this actor's thread. */
     private record Ended(Runnable action) implements Command {}
 
     private final Defragmenter defragmenter;
@@ -58,7 +58,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         this.quota = quota;
     }
 
-    /** Looks after that time again if there is nothing to do. */
+    /** Creates a keeper that checks again after {@code betweenLooks} if there is nothing to do. */
     public static Behavior<Command> create(
             Defragmenter defragmenter, Duration betweenLooks, Consumer<OptionalLong> quota) {
         return Behaviors.setup(context -> new DatabaseKeeper(context, defragmenter, betweenLooks, quota));

@@ -38,7 +38,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
      */
     private static final Executor AFTER_HAND_OVER = CompletableFuture.delayedExecutor(8, TimeUnit.SECONDS);
 
-    /** The smallest quota of the members' databases; empty if a member does not tell its own. */
+    /** The smallest quota of the members' databases; empty if a member does not report its own. */
     public CompletionStage<OptionalLong> quota(Observation seen) {
         CompletionStage<OptionalLong> smallest = CompletableFuture.completedFuture(OptionalLong.of(Long.MAX_VALUE));
         for (Address address : serving(seen)) {

@@ -53,12 +53,12 @@ public interface EtcdClient {
     }
 
     /**
-     * Looks at a peer's two ports. Never fails: what goes wrong is in the {@link PeerState}, and the answer is
-     * there before the deadline, with whatever is known by then.
+     * Probes a peer's two ports. Never fails: errors are part of the {@link PeerState}. The result arrives before the
+     * deadline, with whatever is known by then.
      *
-     * <p>ARCHITECTURE.md has a table of what the ports say and what follows. A client port that cannot be reached beside a peer port
-     * that tells a version may belong to a member that serves well behind a filter: Rejected, never HoldsData. No etcd without a
-     * decided version has ever had quorum, so Forming needs no client port.
+     * <p>ARCHITECTURE.md has a table of the results. If the client port is unreachable and the peer port reports a
+     * version, the member may be serving behind a firewall. The result is then Rejected, never HoldsData. An etcd
+     * without a decided version has never had quorum, so Forming needs no client port.
      *
      * @param deadline how long the answer may take
      */

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** A call to etcd failed. {@link #kind} tells the caller what follows from it. */
+/** A call to etcd failed. {@link #kind} determines how the caller handles it. */
 public final class EtcdException extends RuntimeException {
     public enum Kind {
         CONNECTION_REFUSED(true),
@@ -24,7 +24,7 @@ public final class EtcdException extends RuntimeException {
         INVALID(true),
         /** A member has this peer URL already. Nothing was done. */
         DUPLICATE_URL(true),
-        /** There is no such member, or there was one. Nothing was done. */
+        /** The member does not exist, or was removed. Nothing was done. */
         NOT_FOUND(true),
         NOT_A_LEARNER(true),
         /** etcd refuses the change for now. Nothing was done. */

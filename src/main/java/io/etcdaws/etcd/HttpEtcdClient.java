@@ -145,7 +145,7 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     /**
-     * What a member's keys hash to.
+     * The hash of a member's keys.
      *
      * @param revision the member's present revision
      * @param compacted the revision up to which its history was deleted, which changes the hash
@@ -158,17 +158,17 @@ public final class HttpEtcdClient implements EtcdClient {
         }
     }
 
-    /** Has a member hash its keys up to a revision. That delays its writes for about a second per gigabyte. */
+    /** Makes a member hash its keys up to a revision. That delays its writes for about a second per gigabyte. */
     public CompletionStage<KeysHash> hash(Endpoint via, long revision) {
         return ask(LONGEST_CALL, conversation -> new PeerPort(conversation, via.peerUrl(), restored).hash(revision));
     }
 
-    /** Has a member make its database file smaller. It does not answer anything else until that is done. */
+    /** Makes a member shrink its database file. It does not answer anything else until that is done. */
     public CompletionStage<Void> defragment(Endpoint via) {
         return call(via, LONGEST_CALL, api -> v3(api, via).defragment());
     }
 
-    /** Ends the alarm that makes etcd refuse writes. */
+    /** Clears the alarm that makes etcd refuse writes. */
     public CompletionStage<Void> endNoSpace(Endpoint via) {
         return call(via, api -> v3(api, via).endNoSpace());
     }

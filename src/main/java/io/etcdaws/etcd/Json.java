@@ -61,7 +61,7 @@ final class Json {
      *
      * @param idField {@code ID} in v3, {@code id} elsewhere
      * @param id reads its spelling: decimal in v3 and on the peer port, hexadecimal in v2
-     * @throws IllegalArgumentException if a member is not as it should be
+     * @throws IllegalArgumentException if a member is malformed
      */
     static List<Member> members(JsonArray array, String idField, Function<String, MemberId> id) {
         List<Member> members = new ArrayList<>();
@@ -82,7 +82,7 @@ final class Json {
         return members;
     }
 
-    /** What a member is to be reached at, as both APIs take it. */
+    /** A member's peer URLs, in the format that both APIs accept. */
     static JsonObject peerUrls(PeerUrl only) {
         JsonArray peerUrls = new JsonArray();
         peerUrls.add(only.text());

@@ -240,7 +240,7 @@ final class LockedChange extends Work {
                 .thenCompose(stage -> stage);
     }
 
-    /** Whether only this node cannot reach the member that is to be removed, as far as the leader can tell. */
+    /** Whether only this node cannot reach the member that is to be removed, according to the leader. */
     private CompletionStage<Boolean> isCutOff() {
         if (!(change instanceof Remove remove) || !remove.mayBeCutOff()) {
             return CompletableFuture.completedFuture(false);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A member's own metrics, which tell some things in every version that its API does not.
+ * A member's own metrics. In every version, they include some facts that its API does not report.
  *
  * @param values by name, with the labels
  * @param at the member's clock, in seconds
@@ -33,7 +33,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
                 values, reply.date().map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))));
     }
 
-    /** How large the database may become, in bytes; empty if there is no limit, or none is told. */
+    /** How large the database may become, in bytes; empty if there is no limit, or none is reported. */
     public OptionalLong quota() {
         double quota = values.getOrDefault("etcd_server_quota_backend_bytes", 0.0);
         return quota > 0 ? OptionalLong.of((long) quota) : OptionalLong.empty();

@@ -31,7 +31,7 @@ public final class MembershipLock implements AutoCloseable {
         return new MembershipLock(client, via, holder, true);
     }
 
-    /** Does without it if the database is full, because etcd refuses it to everybody then. */
+    /** Continues without the lock if the database is full, because no node can take it then. */
     static MembershipLock unlessFull(HttpEtcdClient client, Endpoint via, String holder) {
         return new MembershipLock(client, via, holder, false);
     }

@@ -72,7 +72,7 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
         });
     }
 
-    /** The revision of the member's data; empty before etcd 3.4. etcd computes a hash over all data to tell it. */
+    /** The revision of the member's data; empty before etcd 3.4. etcd computes a hash over all data for this call. */
     CompletionStage<OptionalLong> revision() {
         return askForHash(0)
                 .thenApply(reply -> reply.status() == NOT_FOUND

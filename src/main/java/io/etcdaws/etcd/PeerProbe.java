@@ -35,7 +35,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
         REJECTED
     }
 
-    /** What a port has answered, or how that ended. */
+    /** A port's answer or failure. */
     private record Side<T>(Optional<T> answer, Ending ending, String detail) {}
 
     /** When to ask the other port as well. */

@@ -203,7 +203,7 @@ public final class Metrics implements RoundListener {
         awsCalls.labelValues(action, outcome).inc();
     }
 
-    /** What is known about backups from now on. */
+    /** Updates the state of the backups. */
     public void backups(Backups known) {
         backups = Optional.of(known);
     }

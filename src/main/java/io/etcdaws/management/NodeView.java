@@ -132,7 +132,7 @@ final class NodeView {
                 .toList();
     }
 
-    /** Whoever cannot reach a member does not know whether it serves. */
+    /** A node that cannot reach a member does not know whether it serves. */
     private static Problem unhealthy(Instance instance, Member voter, ClusterView view) {
         boolean certain =
                 view.healthyVoters() >= ClusterView.quorumOf(view.voters().size())

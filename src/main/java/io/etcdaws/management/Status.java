@@ -134,7 +134,7 @@ public final class Status implements RoundListener {
         problem = found;
     }
 
-    /** What is known about backups from now on. */
+    /** Updates the state of the backups. */
     public synchronized void backups(Backups known) {
         backups = Optional.of(known);
         timeline.backups(known, clock.told(clock.instant()));
@@ -145,7 +145,7 @@ public final class Status implements RoundListener {
         quota = bytes;
     }
 
-    /** Tells from now on when the certificate of the etcd at an address expires. */
+    /** Sets the function that returns when the certificate of the etcd at an address expires. */
     public synchronized void certificates(Function<Address, Optional<Instant>> known) {
         expiry = known;
     }

@@ -43,7 +43,7 @@ final class Timeline {
         return journal.after(id);
     }
 
-    /** How the cluster is. After a check that failed, the last one may not be true any more. */
+    /** The cluster's health. After a check that failed, the last one may not be true any more. */
     Answer answer() {
         return unknownSince.isEmpty() ? answer : new Answer(Mood.BUSY, "Unknown: the last check failed");
     }

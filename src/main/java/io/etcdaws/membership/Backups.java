@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param condition what an operator should do about them, if anything
  */
 public record Backups(Optional<String> location, Optional<SnapshotId> newest, Optional<Condition> condition) {
-    /** Nobody said where to keep snapshots. */
+    /** No snapshot location is configured. */
     public static final Backups NOT_CONFIGURED = new Backups(
             Optional.empty(),
             Optional.empty(),

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The result of one check of {@code etcd-aws doctor}.
  *
- * @param fix how to correct what was found; empty if it is as it should be
+ * @param fix how to correct what was found; empty if the check passed
  */
 public record Check(String name, String finding, Optional<String> fix) {
     public boolean holds() {

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 /** Examines this node and its cluster, for {@code etcd-aws doctor}. */
 public final class Checkup {
     /**
-     * What a round does not see.
+     * Facts that a round does not observe.
      *
      * @param now the wall clock
      * @param denied why AWS denied a call that changes nothing, if it did
      * @param missingHooks the configured lifecycle hooks that the group does not have
-     * @param clockOff the largest difference between this node's clock and another node's, if one told
+     * @param clockOff the largest difference between this node's clock and another node's, if known
      * @param certificates when each file expires
      * @param diskFree the free share of the disk with etcd's data
      * @param slowWrites the share of writes to it that took longer than a heartbeat

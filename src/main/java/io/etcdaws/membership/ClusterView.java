@@ -80,7 +80,7 @@ public record ClusterView(
     }
 
     /** Whether the member is healthy and up to date with the leader. */
-    boolean inStep(Member member) {
+    boolean hasCaughtUp(Member member) {
         Optional<Long> ofLeader = members.stream()
                 .filter(this::leads)
                 .flatMap(it -> index(it).stream())
@@ -107,7 +107,7 @@ public record ClusterView(
                     if (member.learner()) {
                         return Stream.of(member + " is a learner, and needs the others until it has a vote");
                     }
-                    return inStep(member) ? Stream.empty() : Stream.of(member + " is not healthy and up to date");
+                    return hasCaughtUp(member) ? Stream.empty() : Stream.of(member + " is not healthy and up to date");
                 })
                 .findFirst();
     }
@@ -147,8 +147,8 @@ public record ClusterView(
     }
 
     /**
-     * Whether a change cannot cost the quorum, whatever other changes are made at the same time. It never makes twice the number of
-     * healthy voters less the number of all voters smaller.
+     * Whether a change cannot cost the quorum, whatever other changes are made at the same time. Such a change never
+     * reduces {@code 2 * healthy voters - all voters}.
      */
     public boolean neverLosesQuorumBy(MembershipChange change) {
         if (change instanceof MembershipChange.Add add) {

@@ -38,7 +38,7 @@ public record Condition(Kind kind, String message, String wayOut) {
         MARK_REFUSED,
         /** A certificate or its authority expires soon. */
         CERTIFICATE_EXPIRES,
-        /** No snapshots are saved, because nobody said where. */
+        /** No snapshots are saved, because no location is configured. */
         NO_BACKUPS,
         /** The last good snapshot is too old. */
         BACKUPS_FAILING,

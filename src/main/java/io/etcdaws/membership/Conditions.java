@@ -40,7 +40,7 @@ public final class Conditions {
                 .toList();
     }
 
-    /** Tells if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
+    /** Warns if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
     public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
         return Optional.of(new Condition(
                         Kind.CERTIFICATE_EXPIRES,

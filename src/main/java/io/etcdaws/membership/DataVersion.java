@@ -15,8 +15,9 @@ import java.util.Optional;
  */
 public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at) {
     /**
-     * Whether it holds later changes. Data of the cluster that the group's mark names is newer than that of the clusters that it
-     * replaced: whoever went back to an older point wanted that. Revisions of different clusters say nothing about each other.
+     * Whether it holds later changes. Data of the cluster that the group's mark names is newer than that of the
+     * clusters that it replaced: a restore to an older point is deliberate. Revisions of different clusters say nothing
+     * about each other.
      */
     public boolean isNewerThan(DataVersion other, Optional<ClusterMark> mark) {
         if (cluster.isPresent() && cluster.equals(other.cluster)) {
@@ -27,7 +28,7 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
         return successors == ofOther ? at.isAfter(other.at) : successors < ofOther;
     }
 
-    /** The clusters that snapshots are of, in the order in which they are to be restored: the present one comes first. */
+    /** The clusters of the snapshots, in order of preference for a restore: the present one comes first. */
     public static List<ClusterId> newestFirst(Collection<SnapshotId> snapshots, Optional<ClusterMark> mark) {
         return snapshots.stream()
                 .sorted(Comparator.<SnapshotId>comparingInt(id -> successors(Optional.of(id.cluster()), mark))

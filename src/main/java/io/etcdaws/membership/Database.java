@@ -12,7 +12,7 @@ public record Database(long size, long inUse, boolean noSpace, boolean corrupt) 
     /** What etcd's v2 API reports. */
     public static final Database UNKNOWN = new Database(0, 0, false, false);
 
-    /** What a defragmentation gives back. */
+    /** The space that a defragmentation reclaims. */
     public long free() {
         return size - inUse;
     }

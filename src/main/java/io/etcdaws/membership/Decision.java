@@ -111,7 +111,7 @@ public sealed interface Decision {
         }
     }
 
-    /** End the etcd that runs here with data that it must not use. Its next start decides about the data. */
+    /** Stop the etcd that runs here with data that it must not use. Its next start decides about the data. */
     record StopEtcd(Reason reason) implements Decision {
         @Override
         public String summary() {

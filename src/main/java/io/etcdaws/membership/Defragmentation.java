@@ -54,7 +54,7 @@ public final class Defragmentation {
         return new Database(known.size(), inUse, known.noSpace(), known.corrupt());
     }
 
-    /** Whether the periodic mode on this node decides: it is the one of the leader. */
+    /** Whether periodic mode on this node decides. Only the leader's node does. */
     public static boolean isTurnOf(Observation seen) {
         Optional<MemberId> own = seen.identity().map(DataDirectory.Identity::member);
         return own.isPresent()

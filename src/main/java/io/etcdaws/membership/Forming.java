@@ -242,8 +242,8 @@ final class Forming {
     }
 
     /**
-     * Waits for instances that are leaving: while the group has no mark, they may have the data of a cluster that has only just formed.
-     * Those without data end at once, unless etcd-aws cannot see that they have none.
+     * Waits for instances that are leaving: while the group has no mark, they may have the data of a cluster that has
+     * only just formed. Those without data terminate at once, unless etcd-aws cannot see that they have none.
      */
     private Optional<Decision> leavingInstances() {
         List<String> leaving = observation.group().instances().stream()

@@ -23,7 +23,7 @@ public record Instance(
         aliases = Set.copyOf(aliases);
     }
 
-    /** Whether the group wants it and it is not terminated. */
+    /** Whether the group expects it and it is not terminated. */
     public boolean expected() {
         return lifecycle
                         .map(state -> state.standing() == LifecycleState.Standing.EXPECTED)

@@ -25,7 +25,7 @@ import java.util.Set;
  *
  * <ol>
  *   <li>Refuses if this node has data whose member id cannot be read.
- *   <li>Waits if the group does not want this instance, another etcd runs here, or the group has members of another
+ *   <li>Waits if the group does not expect this instance, another etcd runs here, or the group has members of another
  *   cluster.
  *   <li>Removes dead members, one per round, because etcd accepts no new member while a voter is down.
  *   <li>Waits while another new member has not started, because etcd compares the member list at its first start.
@@ -45,7 +45,10 @@ final class Joining {
 
     static Decision decide(ClusterView view, Observation observation, Policy policy) {
         Joining joining = new Joining(view, observation, policy);
-        return joining.admission().or(joining::dead).or(joining::othersJoining).orElseGet(joining::add);
+        return joining.admission()
+                .or(joining::removeDeadMember)
+                .or(joining::othersJoining)
+                .orElseGet(joining::add);
     }
 
     private Optional<Decision> admission() {
@@ -103,7 +106,7 @@ final class Joining {
                         new Reason(Rule.SEVERAL_CLUSTERS, Describe.markDiffers(mark, view.id()), List.of())));
     }
 
-    private Optional<Decision> dead() {
+    private Optional<Decision> removeDeadMember() {
         List<NotYet> pending = new ArrayList<>();
         for (Member member : view.members()) {
             Verdict verdict = Removal.judge(member, view, observation, policy);

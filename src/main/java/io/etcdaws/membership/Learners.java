@@ -21,13 +21,16 @@ final class Learners {
 
     /** The up-to-date learners on expected instances. */
     List<Member> ready() {
-        return ours().stream().filter(view::inStep).filter(observation::expects).toList();
+        return ours().stream()
+                .filter(view::hasCaughtUp)
+                .filter(observation::expects)
+                .toList();
     }
 
     /** The learners that have made no progress for too long. */
     List<Member> stuck() {
         return ours().stream()
-                .filter(learner -> !view.inStep(learner))
+                .filter(learner -> !view.hasCaughtUp(learner))
                 .filter(learner -> Optional.ofNullable(
                                 observation.continuity().learnersIdleSince().get(learner.id()))
                         .filter(since ->

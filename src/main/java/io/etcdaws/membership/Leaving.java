@@ -20,23 +20,23 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Leaves the cluster before this instance ends (rule {@code leave-cluster}), based only on this instance's own
+ * Leaves the cluster before this instance terminates (rule {@code leave-cluster}), based only on this instance's own
  * metadata.
  *
  * <p>A terminating node never joins or forms a cluster. In this order:
  *
  * <ol>
- *   <li>If the group's desired capacity is 0, the members stay as they are and the instance ends.
+ *   <li>If the group's desired capacity is 0, the members stay as they are and the instance terminates.
  *   <li>If no cluster has quorum and this node has data, etcd starts and the termination is delayed, because the data
  *   may be needed.
- *   <li>If this node is not a member, the instance ends.
+ *   <li>If this node is not a member, the instance terminates.
  *   <li>A healthy voter keeps its vote until its replacement has one, for at most {@code replace-timeout}.
  *   <li>The member leaves if the others keep their quorum.
  *   <li>Otherwise it transfers the leadership, and the termination is delayed.
  * </ol>
  *
- * <p>If EC2 may end the instance soon, the node transfers the leadership once, and leaves as soon as the group has
- * enough voters without it.
+ * <p>If EC2 may terminate the instance soon, the node transfers the leadership once, and leaves as soon as the group
+ * has enough voters without it.
  */
 public final class Leaving {
     private static final String WAY_OUT =
@@ -63,8 +63,9 @@ public final class Leaving {
     }
 
     /**
-     * Whether a terminating instance extends its hook between rounds. It does until a round lets it end, so that a full disk or another
-     * failure cannot cost its data. A restore on another node may be waiting for its end.
+     * Whether a terminating instance extends its hook between rounds. It does until a round lets it terminate, so that
+     * a full disk or another failure cannot cost its data. A restore on another node may be waiting for its
+     * termination.
      *
      * @param group as it was seen last
      * @param last the last decision, which may be older than the notice
@@ -80,14 +81,17 @@ public final class Leaving {
                 : decided.reason().rule() == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle);
     }
 
-    /** The decision of a node that EC2 may end soon; empty if there is nothing to do. */
+    /** The decision of a node that EC2 may terminate soon; empty if there is nothing to do. */
     static Optional<Decision> atRisk(ClusterView view, Observation observation, Policy policy) {
         return noticed(observation, policy)
                 .filter(leaving -> !leaving.notice.isCertain())
                 .flatMap(leaving -> leaving.giveWay(view));
     }
 
-    /** Keeps a node that EC2 may end soon from joining again if the group does not need it: it would only leave again. */
+    /**
+     * Keeps a node that EC2 may terminate soon from joining again if the group does not need it: it would only leave
+     * again.
+     */
     static Optional<Decision> notNeeded(ClusterView view, Observation observation) {
         return observation
                 .continuity()
@@ -289,7 +293,7 @@ public final class Leaving {
         return holdOr(waitingFor, WAY_OUT, reason, observation, policy);
     }
 
-    /** Waits, and delays the end of this instance meanwhile if a hook allows that. */
+    /** Waits, and delays the termination of this instance meanwhile if a hook allows that. */
     static Decision holdOr(String waitingFor, String wayOut, Reason reason, Observation observation, Policy policy) {
         return policy.periodic().isPresent()
                         && observation.waitsAt(Transition.TERMINATING)

@@ -42,7 +42,7 @@ public sealed interface MembershipChange {
         /**
          * Whether the member may still serve. The leader then hears from it ten times a second.
          *
-         * @param before how many bytes the leader had received from it, if it told
+         * @param before how many bytes the leader had received from it, if reported
          * @param after the same some heartbeats later
          */
         public boolean mayServe(OptionalLong before, OptionalLong after) {

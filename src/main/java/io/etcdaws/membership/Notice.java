@@ -3,19 +3,19 @@ package io.etcdaws.membership;
 /**
  * A termination notice from the instance metadata.
  *
- * @param detail what the metadata say, for people
+ * @param detail what the metadata says, for people
  */
 public record Notice(Kind kind, String detail) {
     public enum Kind {
         /** The group terminates this instance. */
         TERMINATING,
-        /** EC2 ends this spot instance within two minutes. */
+        /** EC2 interrupts this spot instance within two minutes. */
         INTERRUPTED,
-        /** EC2 may end this spot instance soon. */
+        /** EC2 may interrupt this spot instance soon. */
         AT_RISK
     }
 
-    /** Whether the instance will end, and is not only at risk. */
+    /** Whether the instance will terminate, and is not only at risk. */
     boolean isCertain() {
         return kind != Kind.AT_RISK;
     }

@@ -91,12 +91,12 @@ public record Observation(
         return group.find(self.id()).flatMap(Instance::lifecycle);
     }
 
-    /** Whether the group wants this instance. */
+    /** Whether the group expects this instance. */
     boolean isExpected() {
         return group.find(self.id()).filter(Instance::expected).isPresent();
     }
 
-    /** Whether the group wants the instance of a member. */
+    /** Whether the group expects the instance of a member. */
     boolean expects(Member member) {
         return instanceOf(member).filter(Instance::expected).isPresent();
     }

@@ -92,8 +92,8 @@ final class OldData {
     }
 
     /**
-     * Sets the data aside; if an etcd still uses it, that must end first. A removed member whose old peers are gone never learns of its
-     * removal by itself.
+     * Sets the data aside; if an etcd still uses it, that etcd must stop first. A removed member whose old peers are
+     * gone never learns of its removal by itself.
      */
     static Decision setAside(Observation observation, Policy policy, Reason reason) {
         PeerState here = observation.ownEtcd();

@@ -24,7 +24,7 @@ public final class Restart {
      *
      * @param node this node; empty if the instance metadata cannot be read
      * @param mark the group's mark; empty if there is none or AWS did not answer
-     * @param endedEarly whether etcd ended soon after its last start, so that peers should be asked for the reason
+     * @param endedEarly whether etcd exited soon after its last start, so that peers should be asked for the reason
      */
     public record Known(
             InstanceId self,

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two restores never both finish: each needs the other's node to confirm, and a node that restores does not.
  */
 public final class Restoring {
-    /** For so long, a cluster without quorum may only be starting, or electing a leader. */
+    /** During this time, a cluster without quorum may only be starting, or electing a leader. */
     public static final Duration RECOVERY = Duration.ofSeconds(15);
 
     private Restoring() {}
@@ -84,7 +84,10 @@ public final class Restoring {
                         reason("another cluster serves, which " + restores + " may not see", observation)));
     }
 
-    /** The mark without the restore if the cluster serves that it would replace. An etcd that was started by mistake does not count. */
+    /**
+     * The mark without the restore if the cluster that it would replace still serves. An etcd that was started by
+     * mistake does not count.
+     */
     private static Optional<ClusterMark> cancelled(ClusterMark mark, Found found) {
         return serving(found)
                 .filter(serving -> mark.replaced().isEmpty() || mark.replaced().contains(serving.toString()))
@@ -316,9 +319,9 @@ public final class Restoring {
     public sealed interface Start {}
 
     /**
-     * No old data can start in the group any more, as far as AWS has told.
+     * No old data can start in the group any more, according to AWS.
      *
-     * @param complete whether it has told of as many instances as the group should have
+     * @param complete whether AWS has listed as many instances as the group should have
      */
     public record MayStart(boolean complete) implements Start {
         private static final int CONFIRMED = 10;

@@ -45,7 +45,7 @@ public final class Retention {
     }
 
     /**
-     * Of data without a description, what no node can still be working on: its node ended in between.
+     * The abandoned snapshots: their node stopped before it wrote the description, and cannot still be working on them.
      *
      * @param complete the snapshots that have a description
      */

@@ -12,7 +12,7 @@ public final class RollingRestart {
     /** Whether etcd on this node is healthy and up to date again. */
     public static boolean isOver(Observation seen) {
         return SeenCluster.withQuorum(seen)
-                .filter(view -> own(view, seen).filter(view::inStep).isPresent())
+                .filter(view -> own(view, seen).filter(view::hasCaughtUp).isPresent())
                 .isPresent();
     }
 

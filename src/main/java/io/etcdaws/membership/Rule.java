@@ -48,7 +48,7 @@ public enum Rule {
     WAIT_FOR_OTHERS,
     /** All members match the group. */
     NO_CHANGE_NEEDED,
-    /** Give the free space in the members' databases back to their disks. */
+    /** Reclaim the free space in the members' databases. */
     DEFRAGMENT,
     /** The node is not a member and only needs the addresses of the members. */
     FOLLOW_MEMBERS;

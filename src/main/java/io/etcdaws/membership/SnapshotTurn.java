@@ -31,7 +31,7 @@ public record SnapshotTurn(int rank, boolean eligible) {
         return new SnapshotTurn(own.map(order::indexOf).orElse(order.size()) + others, own.isPresent());
     }
 
-    /** Without quorum, too, a member can be asked, and may have what no snapshot has yet. */
+    /** Even without quorum, a member can provide a snapshot, and may have changes that are not saved yet. */
     private static List<Member> order(ClusterView view) {
         return view.voters().stream()
                 .filter(member -> view.stateOf(member) instanceof PeerState.Serving)
@@ -41,7 +41,7 @@ public record SnapshotTurn(int rank, boolean eligible) {
                 .toList();
     }
 
-    /** When the snapshot was due that should exist now. */
+    /** The time at which the latest snapshot was due. */
     public static Instant lastDue(Instant now, Duration interval) {
         return Instant.ofEpochSecond(now.getEpochSecond() - now.getEpochSecond() % interval.toSeconds());
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is still missing until members and group match.
+ * The remaining steps until members and group match.
  *
  * @param time what only needs time
  * @param others what others must do

@@ -53,7 +53,7 @@ public final class Upgrade {
         return upgrade.checks;
     }
 
-    /** Whether this node may upgrade the cluster: unless every voter has told that its etcd is not older. */
+    /** Whether this node may upgrade the cluster: unless every voter has reported that its etcd is not older. */
     public static boolean mayBeUnderWay(Observation seen) {
         return !(seen.ownEtcd() instanceof Serving own)
                 || SeenCluster.in(seen)

@@ -21,9 +21,9 @@ public record ChangeCommand(List<String> argv, Duration deadline, Path peersFile
     public sealed interface Result {}
 
     /**
-     * The command ended in time.
+     * The command exited in time.
      *
-     * @param exitCode 128 plus the signal number if a signal ended it
+     * @param exitCode 128 plus the signal number if a signal terminated it
      * @param output the end of its output
      */
     public record Ran(int exitCode, Duration took, String output) implements Result {}

@@ -30,7 +30,7 @@ final class ChangeExecution {
     /** Blocks until the end or the timeout. Used once. */
     Result run() {
         long started = System.nanoTime();
-        // If the process ends without stopping its actors.
+        // If the process exits without stopping its actors.
         Thread lastResort = new Thread(this::end, "end-change-command");
         try {
             Runtime.getRuntime().addShutdownHook(lastResort);
@@ -118,7 +118,7 @@ final class ChangeExecution {
         try {
             Runtime.getRuntime().removeShutdownHook(lastResort);
         } catch (IllegalStateException e) {
-            // The process is already ending.
+            // The process is already exiting.
         }
     }
 

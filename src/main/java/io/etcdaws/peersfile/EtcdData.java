@@ -68,7 +68,8 @@ public final class EtcdData {
 
     /**
      * The directory holds data if it contains {@code member} or a write-ahead log. It is empty if the operator set the
-     * path and it, and its subdirectories, contain neither, or only what an etcd leaves that ended before it was a member.
+     * path and it, and its subdirectories, contain neither, or only the files of an etcd that exited before it became a
+     * member.
      */
     public Inspection inspect() {
         try {
@@ -197,7 +198,7 @@ public final class EtcdData {
     }
 
     /**
-     * Ends the etcd that runs with this data.
+     * Stops the etcd that runs with this data.
      *
      * @return whether none runs with it any more
      */

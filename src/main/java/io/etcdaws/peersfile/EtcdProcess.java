@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The etcd that runs with some data. Linux tells which process has locked a file of its write-ahead log. */
+/** The etcd that runs with some data. Linux reports which process has locked a file of its write-ahead log. */
 final class EtcdProcess {
     private static final Path PROCESSES = Path.of("/proc");
 
@@ -32,9 +32,9 @@ final class EtcdProcess {
     private EtcdProcess() {}
 
     /**
-     * Ends the etcd that has a file of this log locked.
+     * Stops the etcd that has a file of this log locked.
      *
-     * @return whether it was found and has ended
+     * @return whether it was found and has exited
      */
     static boolean end(Path log) throws IOException {
         Optional<ProcessHandle> found = find(log.toRealPath());
@@ -104,7 +104,7 @@ final class EtcdProcess {
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            // Another user's process, or one that has just ended.
+            // Another user's process, or one that has just exited.
         }
         return false;
     }

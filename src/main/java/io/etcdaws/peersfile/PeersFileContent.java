@@ -160,7 +160,7 @@ public final class PeersFileContent {
                 return;
             }
         } catch (IllegalArgumentException e) {
-            // Told below.
+            // Reported below.
         }
         throw new InexpressibleException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl()) + " of member "
                 + entry.name() + " is not allowed in an initial cluster. It must be scheme://host:port without a"

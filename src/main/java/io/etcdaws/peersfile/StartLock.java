@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the last start of etcd.
  */
 public final class StartLock {
-    /** If etcd ends sooner, the peers may know the reason. */
+    /** If etcd exits sooner, the peers may know the reason. */
     private static final Duration EARLY = Duration.ofMinutes(1);
 
     private final Path path;
@@ -91,7 +91,7 @@ public final class StartLock {
                 channel.close();
             }
         } catch (IOException e) {
-            // The lock ends with the process.
+            // The lock is released when the process exits.
         }
     }
 

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What an etcd leaves behind that ended in its very first start: it creates its database before its write-ahead log. Such a member has
- * never voted, and etcd starts with these files as with none.
+ * The files of an etcd that exited during its first start. etcd creates its database before its write-ahead log. Such a
+ * member has never voted, and etcd starts with these files as with none.
  */
 final class UnusedDatabase {
     /** A bucket that each member's database has. */

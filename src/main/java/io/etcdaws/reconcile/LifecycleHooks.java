@@ -80,7 +80,7 @@ final class LifecycleHooks {
         ignoreState();
     }
 
-    /** Nothing more is to be done about the instance's present state. */
+    /** The instance's present state needs no further action. */
     void ignoreState() {
         Optional<LifecycleState> present = run.observation().flatMap(Observation::lifecycle);
         run.change(situation -> situation.withHandled(present));

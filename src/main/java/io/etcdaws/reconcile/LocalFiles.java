@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
 /** The files on this machine. All calls block briefly. */
 public interface LocalFiles {
     /**
-     * What the files say.
+     * The state of the local files.
      *
      * @param peersFile the content of the peers file, if there is one
      * @param machine the instance id that the hardware reports, if it does
-     * @param etcdEndedEarly whether etcd ended soon after its last start
+     * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
      */
     record Found(
@@ -69,7 +69,7 @@ public interface LocalFiles {
     void allowStart();
 
     /**
-     * Ends the etcd that runs with the data.
+     * Stops the etcd that runs with the data.
      *
      * @return whether none runs any more; if not, this machine does not show its process
      */

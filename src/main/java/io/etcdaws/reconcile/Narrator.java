@@ -150,7 +150,7 @@ final class Narrator {
         private String what = "";
         private Instant at = Instant.MIN;
 
-        /** For what is logged once. */
+        /** For messages that are logged once. */
         boolean isNew(String next) {
             boolean isNew = !next.equals(what);
             what = next;

@@ -77,10 +77,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private record ObserverAnswered(Observer.Reply reply) implements Command {}
 
-    /** An action of the {@link Enactor} has ended. What follows from it is decided on this actor's thread. */
+    /** An action of the {@link Enactor} has ended. The next step is decided on this actor's thread. */
     record Acted(Supplier<Optional<Next>> next) implements Command {}
 
-    /** The operator's command has ended, which runs beside the rounds. */
+    /** The operator's command has exited. It runs in parallel with the rounds. */
     record CommandEnded(ChangeCommand.Result result) implements Command {}
 
     private record NextRound() implements Command {}

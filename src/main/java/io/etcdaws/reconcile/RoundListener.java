@@ -19,7 +19,7 @@ public interface RoundListener {
     /** A membership change was tried. */
     default void changed(Audit audit) {}
 
-    /** Gives what each round has seen, if it has seen all. */
+    /** Passes on each round's observation, if it is complete. */
     static RoundListener ofObservations(Consumer<Observation> observer) {
         return round -> round.observation().ifPresent(observer);
     }

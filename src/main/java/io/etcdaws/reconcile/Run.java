@@ -88,7 +88,7 @@ final class Run {
         services.listener().began(startedAt);
     }
 
-    /** Also tells what needs attention, including what this node's files say. */
+    /** Also reports the conditions that need attention, including those from this node's files. */
     void decided(Observation seen, Decision made, Optional<Condition> ofFiles) {
         ofThisRound = Optional.of(new Seen(seen, made));
         last = ofThisRound;

@@ -16,7 +16,7 @@ record EtcdTool(Path program) {
     /** Enough that no client has ever seen a revision of the restored cluster. */
     private static final String REVISIONS_AHEAD = "1000000000";
 
-    /** What a restored member is. The token is that of its cluster. */
+    /** The identity of a restored member. The token is that of its cluster. */
     record NewMember(String name, String peerUrl, String token) {}
 
     /** Looks for the tool in these directories, separated as in {@code PATH}, and where releases are installed. */

@@ -80,7 +80,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
         }
     }
 
-    /** Only Linux tells; elsewhere, memory is not checked. */
+    /** Only Linux reports this; elsewhere, memory is not checked. */
     private static long availableMemory() throws IOException {
         Path information = Path.of("/proc/meminfo");
         if (!Files.exists(information)) {

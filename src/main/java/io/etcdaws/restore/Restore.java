@@ -57,10 +57,10 @@ public final class Restore {
     private static final Duration START = Duration.ofSeconds(20);
 
     /**
-     * What is asked for.
+     * The operator's request.
      *
      * @param source the data to restore: {@code latest}, a snapshot's id, a file, or {@code -} for standard input
-     * @param until the latest snapshot must not be younger than this
+     * @param until the latest snapshot must not be newer than this
      * @param replace whether a cluster that serves may be replaced
      * @param dryRun whether only the plan is shown
      * @param timeout how long the restore waits for the other nodes, and for etcd
@@ -361,7 +361,7 @@ public final class Restore {
         data.cleanUp();
     }
 
-    /** The restore has succeeded, whatever becomes of this. */
+    /** The restore has succeeded even if this step fails. */
     private void saveFirst(Observation seen) {
         try {
             site.saveSnapshot(seen.self().address(), seen, Optional.empty());

@@ -87,7 +87,7 @@ final class RestoredData {
         Files.writeString(workFile(REQUEST), request);
     }
 
-    /** What is being restored, if a restore has begun. */
+    /** The request that is being restored, if a restore has begun. */
     Optional<String> begun() throws IOException {
         Path note = directory.resolve(WORK).resolve(REQUEST);
         return Files.exists(note) ? Optional.of(Files.readString(note)) : Optional.empty();

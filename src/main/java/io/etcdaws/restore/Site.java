@@ -20,7 +20,7 @@ public interface Site {
 
     PeerState ask(Address address);
 
-    /** The revision of the data that the member at an address holds; empty if it does not tell. */
+    /** The revision of the data that the member at an address holds; empty if it does not report one. */
     OptionalLong revision(Address address);
 
     /** The group's snapshots; empty if no location is configured. */

@@ -25,14 +25,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/**
- * Finds the data to restore, and tells the operator what would be lost with it.
- */
+/** Finds the data to restore, and shows the operator what would be lost with it. */
 record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request request) {
     private static final String LATEST = "latest";
     private static final String STANDARD_INPUT = "-";
 
-    /** The data to restore. Tells the operator what it is, and what is newer. */
+    /** The data to restore. Shows the operator what it is, and what is newer. */
     Source choose(Observation seen) throws CommandFailed, IOException {
         Optional<ClusterMark> mark = seen.group().clusterMark();
         Optional<Source> own = own(seen);
@@ -56,7 +54,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
         return source;
     }
 
-    /** Tells which other nodes have later changes, or may have. */
+    /** Reports which other nodes have later changes, or may have. */
     private void compare(Source source, Observation seen) {
         List<String> unknown = new ArrayList<>();
         for (Instance instance : seen.group().instances()) {
@@ -190,7 +188,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
         return file;
     }
 
-    /** Has the data of a source on this node's disk. */
+    /** Makes the data of a source available on this node's disk. */
     void fetch(Source source, Observation seen) throws IOException {
         if (source.kind() == Kind.STORED) {
             Snapshots snapshots = site.snapshots(seen).orElseThrow();

@@ -59,7 +59,7 @@ final class Client {
         this.urls = urls;
     }
 
-    /** Writes until the program ends. */
+    /** Writes until the program exits. */
     void start() {
         Thread thread = new Thread(this::run, "client");
         thread.setDaemon(true);

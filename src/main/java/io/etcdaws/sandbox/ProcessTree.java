@@ -34,7 +34,7 @@ public final class ProcessTree {
                 : List.of();
     }
 
-    /** Sends a signal such as {@code STOP} to all of them at once. Ignores those that have ended. */
+    /** Sends a signal such as {@code STOP} to all of them at once. Ignores those that have exited. */
     public static void signal(String signal, List<Long> pids) {
         if (pids.isEmpty()) {
             return;
@@ -48,7 +48,7 @@ public final class ProcessTree {
         }
     }
 
-    /** Returns when the root has ended. */
+    /** Returns when the root has exited. */
     public static void kill(Process root) {
         handles(root).forEach(ProcessHandle::destroyForcibly);
         awaitEnd(root);

@@ -5,7 +5,7 @@ import io.etcdaws.view.Journal;
 import java.time.Instant;
 import java.util.List;
 
-/** Tells the terminal and the web page the same. Thread-safe. */
+/** Sends the same messages to the terminal and the web page. Thread-safe. */
 record Reporter(Terminal terminal, Journal journal) {
     void tell(Instant at, News news) {
         terminal.tell(at, news.text());

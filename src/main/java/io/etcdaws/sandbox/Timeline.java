@@ -112,7 +112,7 @@ final class Timeline {
         Map<String, MemberSight> had = byId(before);
         Map<String, MemberSight> has = byId(now);
         if (has.isEmpty()) {
-            return; // nobody told, which is no news of the members
+            return; // no node answered, which does not mean that the members changed
         }
         has.forEach((id, member) -> {
             MemberSight earlier = had.get(id);
@@ -133,7 +133,7 @@ final class Timeline {
 
     private void tellQuorum(Sight now, List<News> news) {
         if (now.members().isEmpty()) {
-            return; // nobody told
+            return; // no node answered
         }
         Quorum was = quorum;
         quorum = quorum(now);

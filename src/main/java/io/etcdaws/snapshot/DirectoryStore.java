@@ -74,7 +74,7 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         return new FileUpload(unfinished, Files.newOutputStream(unfinished), target);
     }
 
-    /** What a writer has left that was killed. None writes for a day. */
+    /** Deletes the temporary files of killed writers. No write takes a whole day. */
     private static void deleteAbandoned(Path directory) throws IOException {
         Instant dayAgo = Instant.now().minus(Duration.ofDays(1));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, UNFINISHED + "*")) {

@@ -85,7 +85,7 @@ final class ParallelGzip extends OutputStream {
         private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
         private final byte[] content = new byte[PART_BYTES];
 
-        /** What cannot be compressed becomes larger, with some versions of zlib by an eighth. */
+        /** Incompressible data grows, by an eighth with some versions of zlib. */
         private final byte[] blocks = new byte[PART_BYTES + PART_BYTES / 4];
 
         private int filled;

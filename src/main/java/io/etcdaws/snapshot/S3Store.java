@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * Periodic mode does this with a heap of 40 MB.
  */
 public final class S3Store implements SnapshotStore {
-    /** The least that S3 allows, but for the last part. Two of them are in memory. */
+    /** The smallest part size that S3 allows, except for the last part. Two parts are in memory. */
     private static final int PART_BYTES = 5 * 1024 * 1024;
 
     /** The SDK copies what it has fetched. */
@@ -252,11 +252,14 @@ public final class S3Store implements SnapshotStore {
         }
     }
 
-    /** Uploads part by part; one part is sent while the next is filled. What fits into one part is a single request. */
+    /**
+     * Uploads part by part; one part is sent while the next is filled. A file that fits into one part needs a single
+     * request.
+     */
     private final class PartsUpload extends Upload {
         private final String key;
 
-        /** Tells an object of this upload from another one, if the answer to its last request was lost. */
+        /** Distinguishes an object of this upload from another one, if the answer to its last request was lost. */
         private final String writer = UUID.randomUUID().toString();
 
         private final List<CompletedPart> parts = new ArrayList<>();

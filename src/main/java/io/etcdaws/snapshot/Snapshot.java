@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is known about a snapshot. It is kept as a small JSON file beside the data.
+ * The description of a snapshot. It is kept as a small JSON file beside the data.
  *
  * @param id its name in its group
  * @param takenAt when the data was read

@@ -26,8 +26,8 @@ public interface SnapshotStore extends AutoCloseable {
     Upload create(String name) throws IOException;
 
     /**
-     * Begins to write a file, discards it, and tells the store's time. That proves that files can be written, and keeps a node whose
-     * clock is wrong from naming or deleting the wrong snapshots.
+     * Begins to write a file, discards it, and returns the store's time. That proves that files can be written, and
+     * keeps a node whose clock is wrong from naming or deleting the wrong snapshots.
      */
     Instant tryToWrite() throws IOException;
 

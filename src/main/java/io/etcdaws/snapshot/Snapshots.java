@@ -87,8 +87,8 @@ public final class Snapshots {
     }
 
     /**
-     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Reading it to the end fails
-     * if it is damaged, or not what the description is about.
+     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Reading it to
+     * the end fails if it is damaged, or does not match its description.
      */
     public InputStream open(Snapshot snapshot) throws IOException {
         InputStream file = store.open(prefix + snapshot.id() + DATA);

@@ -11,7 +11,7 @@ public record Answer(Mood mood, String text) {
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
 
     /**
-     * Says how the cluster is.
+     * Summarizes the cluster's health.
      *
      * @param voters the members with a vote
      * @param healthy those that serve and reach each other
@@ -38,7 +38,7 @@ public record Answer(Mood mood, String text) {
         if (voters < wanted) {
             return new Answer(Mood.BUSY, "Incomplete: " + voters + " of " + wanted + " wanted voters, " + left);
         }
-        // Nobody wants two voters for long: they are more likely to fail than one.
+        // Two voters should be temporary: they are more likely to fail than one.
         return new Answer(voters == 2 ? Mood.BUSY : Mood.GOOD, "Healthy: " + count + ", " + left);
     }
 }

@@ -21,7 +21,7 @@ public record Event(long id, long at, Topic topic, String text, String rule, Lis
         COMMAND,
         /** An explanation. */
         STORY,
-        /** What came of it. */
+        /** The result of a command. */
         ANSWER
     }
 }

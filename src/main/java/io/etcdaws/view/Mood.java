@@ -1,6 +1,6 @@
 package io.etcdaws.view;
 
-/** How something is, for its colour. */
+/** The status of an item, which determines its colour. */
 public enum Mood {
     GOOD,
     /** Something changes, or a failure would stop the cluster. */

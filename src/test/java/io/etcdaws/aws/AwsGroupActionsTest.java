@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With a hook for launches, and none for terminations. */
+/** Uses a launch hook and no termination hook. */
 class AwsGroupActionsTest {
     private static final Node NODE = TestSettings.NODE;
     private static final String COMPLETE = "CompleteLifecycleAction";

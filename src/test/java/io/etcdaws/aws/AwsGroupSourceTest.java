@@ -314,7 +314,7 @@ class AwsGroupSourceTest {
         return get(source(settings).rescan(TestSettings.NODE, known));
     }
 
-    /** Two instances that run, as a full scan has seen them; what that asked is forgotten. */
+    /** Creates two running instances, and returns the result of a full scan. */
     private Group pair(TestSettings settings) {
         aws.with(new FakeAws.Group(
                         "etcd",

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of Auto Scaling and EC2 that is called, behind real HTTP: checks signatures, pages its answers, refuses
- * filters that are too long, and can be told to fail.
+ * Fakes the Auto Scaling and EC2 calls of etcd-aws over real HTTP. It checks signatures, paginates, refuses filters
+ * that are too long, and can inject failures.
  */
 final class FakeAws implements AutoCloseable {
     private static final String SECRET = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY";
@@ -42,7 +42,7 @@ final class FakeAws implements AutoCloseable {
     private final ScriptedServer server = ScriptedServer.start(this::answer);
     private int pageSize = 1000;
 
-    /** Leads the AWS SDK here, until it is closed. */
+    /** Points the AWS SDK at this fake until it is closed. */
     FakeAws() {
         System.setProperty("aws.accessKeyId", "AKIDEXAMPLE");
         System.setProperty("aws.secretAccessKey", SECRET);
@@ -54,7 +54,7 @@ final class FakeAws implements AutoCloseable {
         return this;
     }
 
-    /** Puts a group in place of the one of its name. */
+    /** Replaces the group with the same name. */
     FakeAws change(Group group) {
         groups.removeIf(old -> old.name().equals(group.name()));
         return with(group);
@@ -71,19 +71,18 @@ final class FakeAws implements AutoCloseable {
         return this;
     }
 
-    /** Has an instance wait in a lifecycle hook. */
+    /** Makes an instance wait at a lifecycle hook. */
     FakeAws withWaiting(String id, String hook) {
         waiting.put(id, hook);
         return this;
     }
 
-    /** Answers with that many items a page. */
     FakeAws pagesOf(int items) {
         pageSize = items;
         return this;
     }
 
-    /** Answers an action like that from now on. */
+    /** Overrides the answer to an action. */
     FakeAws fails(String action, Answer answer) {
         faults.put(action, answer);
         return this;

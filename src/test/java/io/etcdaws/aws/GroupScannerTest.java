@@ -333,7 +333,7 @@ class GroupScannerTest {
         rescans.next().answer().complete(Optional.empty());
         scans.next().answer().complete(GROWN);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
-        // It counts as the full scan that it was.
+        // The result is cached as a full scan.
         scan(Depth.FULL);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
         scans.expectNone();

@@ -48,7 +48,7 @@ class ImdsClientTest {
     private static final Node NODE =
             new Node(new InstanceId("i-0598c7d356eba48d7"), Address.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");
 
-    /** A service of version 2 that knows these paths. */
+    /** An IMDSv2 service that serves these paths. */
     private static Function<Request, Answer> v2(Map<String, Answer> paths) {
         return request -> {
             if (request.target().equals(TOKEN)) {
@@ -217,7 +217,7 @@ class ImdsClientTest {
         assertSays(failure(TestSettings.member(), request -> text(token)), TOKEN, "'" + token + "'");
     }
 
-    /** What an instance with that document does, which has an IPv6 address. */
+    /** The metadata service of an instance with this identity document and an IPv6 address. */
     private static Function<Request, Answer> dualStack(String document) {
         return v2(Map.of(DOCUMENT, text(document), IPV6, text("2001:db8::7")));
     }
@@ -319,7 +319,7 @@ class ImdsClientTest {
         assertSays(noticeFailure(Map.of(SPOT_ACTION, text("{}"))), SPOT_ACTION, "action");
     }
 
-    /** A service that gives out tokens with numbers, and takes the last one only. */
+    /** A service that issues numbered tokens and accepts only the latest. */
     private static final class Renewing implements Function<Request, Answer> {
         private final AtomicInteger token = new AtomicInteger();
 

@@ -62,7 +62,7 @@ class NoticeWatcherTest {
         return new MetadataFailure(message, true, null);
     }
 
-    /** Until the next reading. */
+    /** Advances time to the next reading. */
     private void anIntervalLater() {
         readings.expectNone();
         time.timePasses(LONGEST);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.identity.spi.ResolveIdentityRequest;
 
-/** With no credentials about but those of the instance's role, as the fake metadata service tells them. */
+/** The only available credentials are those of the instance role, from the fake metadata service. */
 class OffloadedCredentialsTest {
     private static final String ENDPOINT = "aws.ec2MetadataServiceEndpoint";
     private static final String PROFILE = "aws.profile";
@@ -102,7 +102,7 @@ class OffloadedCredentialsTest {
         assertTrue(failure.getMessage().contains("longer than 300 ms"), failure.getMessage());
     }
 
-    /** The instance's role has credentials for some hours, and this program stays for days. */
+    /** The credentials of an instance role expire after hours, but periodic mode runs for days. */
     @Test
     void findsNewOnesBeforeTheFirstAreOver() {
         AtomicInteger asked = new AtomicInteger();

@@ -40,7 +40,7 @@ class PekkoSdkHttpClientTest {
 
     @BeforeAll
     static void start() {
-        // The first request of all loads classes for longer than the others may take.
+        // The first request loads classes, which takes longer than the timeout in the tests.
         try (ScriptedServer server = ScriptedServer.start(request -> ScriptedServer.text("warm"))) {
             send(
                     PekkoSdkHttpClient.create(kit.system(), Duration.ofSeconds(20)),
@@ -49,7 +49,7 @@ class PekkoSdkHttpClientTest {
         }
     }
 
-    /** What the SDK gets of a response. */
+    /** A response as the SDK receives it. */
     private record Response(SdkHttpResponse head, ByteString body) {}
 
     private static final class Collector implements SdkAsyncHttpResponseHandler {

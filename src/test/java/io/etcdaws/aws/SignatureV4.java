@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Checks a request's AWS signature (version 4) over what came over the wire, as AWS does. */
+/** Checks a request's AWS signature (version 4) against the received bytes, as AWS does. */
 final class SignatureV4 {
     private static final Pattern AUTHORIZATION = Pattern.compile(
             "AWS4-HMAC-SHA256 Credential=([^/]+)/((\\d{8})/([^/]+)/([^/]+)/aws4_request), SignedHeaders=([^,]+),"

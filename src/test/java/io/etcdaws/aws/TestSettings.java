@@ -8,7 +8,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Settings for tests: a member of a group that AWS names, three attempts, waits of a second and up. */
+/** Settings for tests: a member without a configured group name, three attempts, and a backoff from one second. */
 final class TestSettings {
     static final Node NODE =
             new Node(new InstanceId("i-00000001"), Address.parse("10.0.0.1"), "eu-central-1", "eu-central-1a");

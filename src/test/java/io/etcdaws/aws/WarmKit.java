@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
-/** An actor system that has sent its first request, which loads classes for longer than the requests of a test may take. */
+/** An actor system that has sent its first request. That request loads classes, so it would time out in a test. */
 final class WarmKit {
     static final ActorTestKit KIT = ActorTestKit.create();
 

@@ -118,7 +118,6 @@ final class CommandLineParserTest {
         assertFalse(help.contains("--once"), help);
     }
 
-    /** What that command line asks for. */
     static Invocation invocation(String line) {
         return assertInstanceOf(CommandLineParser.Run.class, parse(line)).invocation();
     }

@@ -58,7 +58,7 @@ final class PeriodicModeTest {
         periodic.tell(new PeriodicMode.Reload());
         started.expectNoMessage(Duration.ofMillis(300));
         reading.countDown();
-        // The first may be over before a reconciler has begun with it.
+        // The second reload may finish before a reconciler starts with the settings of the first.
         if (!started.receiveMessage().equals(Duration.ofSeconds(40))) {
             started.expectMessage(Duration.ofSeconds(40));
         }
@@ -77,7 +77,7 @@ final class PeriodicModeTest {
                 "the reconciler stopped unexpectedly", failure(outcome -> {}).getMessage());
     }
 
-    /** What the mode ends with if its reconciler does that and stops. */
+    /** The failure of periodic mode after its reconciler runs this action and stops. */
     private Throwable failure(Consumer<CompletableFuture<Outcome>> reconciler) {
         PeriodicMode.Parts parts = new PeriodicMode.Parts(
                 Optional.empty(),
@@ -94,7 +94,7 @@ final class PeriodicModeTest {
                 .getCause());
     }
 
-    /** Tells with which interval it runs, and ends when it is told to. */
+    /** A fake reconciler that reports its interval and stops on request. */
     private Behavior<Reconciler.Command> run(Settings settings, CompletableFuture<Outcome> outcome) {
         started.ref().tell(settings.reconcileInterval());
         return Behaviors.receiveMessage(finish -> {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster of one, whose database is to be defragmented. */
+/** Uses a cluster of one member whose database needs defragmentation. */
 class DefragmenterTest {
     private static final Address ADDRESS = Address.parse("127.0.0.1");
     private static final Answer ALONE = json(200, """
@@ -43,7 +43,7 @@ class DefragmenterTest {
                 .on("POST /v3/kv/lease/revoke", json(200, "{}"));
     }
 
-    /** What is done, or why nothing is. */
+    /** Describes the step that was taken, or why none was. */
     private String next() {
         Observation seen = Samples.observation(
                 Instant.EPOCH,

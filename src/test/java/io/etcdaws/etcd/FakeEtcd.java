@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of voters in memory, member n at 10.0.0.n with the id n, that answers at once and can be told to fail. The log
- * says what it was asked, such as {@code 10.0.0.1 remove 3}.
+ * An in-memory cluster of voters that answers at once and can inject failures. Member n has id n and address 10.0.0.n.
+ * The log records each call, such as {@code 10.0.0.1 remove 3}.
  */
 final class FakeEtcd implements EtcdClient {
     static final ClusterId CLUSTER = new ClusterId(7);
@@ -41,22 +41,22 @@ final class FakeEtcd implements EtcdClient {
     final List<String> log = new CopyOnWriteArrayList<>();
     final Map<MemberId, Member> members = new HashMap<>();
 
-    /** Members that answer probes and no calls. */
+    /** Members that answer only probes. */
     final Set<String> mute = new HashSet<>();
 
     /** Members that answer nothing any more. */
     final Set<String> frozen = new HashSet<>();
 
-    /** Who was probed. */
+    /** The probed addresses. */
     final List<String> probes = new CopyOnWriteArrayList<>();
 
-    /** What the handing over of leadership answers in place of success. */
+    /** The error that a leadership transfer returns, if any. */
     Optional<EtcdException> moveFailure = Optional.empty();
 
-    /** Whether leadership moves, also if that answers a failure. */
+    /** Whether a leadership transfer takes effect, even if it returns an error. */
     boolean movesTakeEffect = true;
 
-    /** Runs when leadership is to move, before anything else. */
+    /** Runs at the start of a leadership transfer. */
     Runnable beforeMove = () -> {};
 
     MemberId leads = new MemberId(1);
@@ -66,28 +66,28 @@ final class FakeEtcd implements EtcdClient {
     Optional<EtcdException> lockFailure = Optional.empty();
     Optional<EtcdException> unlockFailure = Optional.empty();
 
-    /** What a change answers in place of success. */
+    /** The error that a change returns, if any. */
     Optional<EtcdException> changeFailure = Optional.empty();
 
-    /** Whether a change takes effect, also if it answers a failure. */
+    /** Whether a change takes effect, even if it returns an error. */
     boolean changesTakeEffect = true;
 
     /** The cluster that probes find at the members' addresses. */
     ClusterId probed = CLUSTER;
 
-    /** The cluster whose lists the members tell. */
+    /** The cluster id in the member lists. */
     ClusterId listed = CLUSTER;
 
-    /** Runs when a change comes in, before anything else. */
+    /** Runs at the start of a change. */
     Runnable beforeChange = () -> {};
 
-    /** Runs when the lock was taken: what others do in the meantime. */
+    /** Runs after the lock is taken, to simulate concurrent actions of other nodes. */
     Runnable afterLock = () -> {};
 
-    /** What a probe answers in place of what the members are. */
+    /** Overrides the result of probes. */
     Optional<Supplier<CompletionStage<PeerState>>> probe = Optional.empty();
 
-    /** The members that the others hear from. */
+    /** The members from which the others receive traffic. */
     Set<MemberId> heard = Set.of();
 
     /** The call that does not return before the gate opens: {@code lock}, {@code change} or {@code move}. */
@@ -120,7 +120,7 @@ final class FakeEtcd implements EtcdClient {
         members.put(member.id(), member);
     }
 
-    /** The cluster as it is, all of it healthy. */
+    /** The current cluster, with all members healthy. */
     ClusterView view() {
         return view(CLUSTER);
     }

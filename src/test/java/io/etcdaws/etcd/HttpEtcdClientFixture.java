@@ -19,10 +19,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class HttpEtcdClientFixture implements AfterEachCallback {
     static final ActorTestKit KIT = ActorTestKit.create();
 
-    /** For what answers, however slow the machine is. */
+    /** The timeout for servers that answer. It is long enough for a slow machine. */
     static final Duration PATIENT = Duration.ofSeconds(20);
 
-    /** For what never answers. */
+    /** The timeout for servers that never answer. */
     static final Duration BRIEF = Duration.ofMillis(1500);
 
     final ScriptedServer clientPort = ScriptedServer.start();

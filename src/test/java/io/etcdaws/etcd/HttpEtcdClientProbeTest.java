@@ -83,14 +83,14 @@ class HttpEtcdClientProbeTest {
                     port(server -> server.otherwise(HANG)),
                     port(server -> server.otherwise(text(200, "It works!"))));
 
-            // A client of its own for each: clients remember which clusters were restored.
+            // Each probe needs its own client, because clients remember which clusters were restored.
             List<List<CompletionStage<PeerState>>> seen = clientPorts.stream()
                     .map(client -> peerPorts.stream()
                             .map(peer -> etcd.impatientClient().probe(at(client, peer), BRIEF.multipliedBy(2)))
                             .toList())
                     .toList();
 
-            // Restored from a snapshot, a member has data though its cluster has not decided a version.
+            // A member restored from a snapshot has data, although its cluster has not decided a version.
             assertEquals(
                     """
                 Serving  Serving  Serving   Serving   Serving   Serving    Serving Serving
@@ -116,7 +116,7 @@ class HttpEtcdClientProbeTest {
         }
     }
 
-    /** Drops what comes, as a firewall does: its backlog is full. */
+    /** Drops new connections like a firewall, because its backlog is full. */
     private static final class FullServer implements AutoCloseable {
         private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         private final List<Socket> waiting = new ArrayList<>();
@@ -285,7 +285,7 @@ class HttpEtcdClientProbeTest {
         assertFalse(seen.members().get(2).started());
     }
 
-    /** As 3.0.17 answered among members of 2.3.8: its v3 API waits for them. */
+    /** Recorded from etcd 3.0.17 among 2.3.8 members. Its v3 API is unavailable until they are upgraded. */
     @Test
     void speaksV2ToAMemberThatIsAheadOfACluster() {
         servingV2(etcd.clientPort, "3.0.17")
@@ -295,7 +295,7 @@ class HttpEtcdClientProbeTest {
         assertEquals(Api.V2, assertInstanceOf(Serving.class, etcd.probe()).api());
     }
 
-    /** As 3.5.16 answers for good that has learnt from its log that the cluster was upgraded from etcd 2. */
+    /** etcd 3.5.16 returns this error permanently if its log shows that the cluster was upgraded from etcd 2. */
     @Test
     void saysWhatHelpsIfTheApiIsThereAndEtcdThinksTheClusterTooOldForIt() {
         serving(etcd.clientPort, "3.5.16")

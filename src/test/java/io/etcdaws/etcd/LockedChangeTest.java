@@ -523,7 +523,7 @@ class LockedChangeTest {
 
     @Test
     void nothingIsChangedOnAnswersThatWaitedForAProgramThatWasPaused() {
-        // The answers to the last look are a minute old when they are read: voters may have failed since.
+        // The results of the last probe are a minute old when they are read: voters may have failed since.
         assertRefused(run(in(new ElapsedTime(aMinuteAfter(2, TimeUnit.NANOSECONDS), () -> 0))), "60000 ms old");
         assertEquals(3, etcd.members.size());
         assertTrue(etcd.log.contains("10.0.0.1 unlock"), etcd.log.toString());
@@ -542,7 +542,7 @@ class LockedChangeTest {
         assertEquals(3, etcd.members.size());
     }
 
-    /** A clock that goes on by a minute after it was read that often. */
+    /** A clock that jumps ahead by a minute after this number of readings. */
     private static LongSupplier aMinuteAfter(int readings, TimeUnit unit) {
         AtomicInteger read = new AtomicInteger();
         return () -> read.getAndIncrement() < readings ? 0 : unit.convert(1, TimeUnit.MINUTES);
@@ -563,7 +563,7 @@ class LockedChangeTest {
         return new LockedChange(etcd, pause, "me", REMOVE_3, etcd.view(), etcd.voters(), LAST_LOOK, unreleased);
     }
 
-    /** The third member hangs, and has done so when the change was decided. */
+    /** Applies a change while the third member hangs. It already hung when the change was decided. */
     private ChangeOutcome applyWithoutThird(MembershipChange change) {
         etcd.frozen.add("10.0.0.3");
         return run(change(change, seeing(new PeerState.Silent("hangs")), List.of(endpoint(1), endpoint(2))));
@@ -585,7 +585,7 @@ class LockedChangeTest {
         return new LockedChange(etcd, this::pause, "me", change, basis, via, LAST_LOOK, unreleased);
     }
 
-    /** For these reasons, and another attempt may succeed. */
+    /** Asserts a temporary refusal with these reasons. */
     private static void assertRefused(ChangeOutcome outcome, String... reasons) {
         assertRefused(outcome, false, reasons);
     }

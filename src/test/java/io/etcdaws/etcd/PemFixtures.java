@@ -14,8 +14,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Certificates and keys as openssl wrote them, for tests; they protect nothing. The key of each client certificate is the same
- * in all spellings. Valid for a century, where not said otherwise.
+ * Test certificates and keys from openssl; they protect nothing. Each client certificate has one key in several
+ * formats. The certificates are valid for a century unless noted otherwise.
  */
 public final class PemFixtures {
     private PemFixtures() {}
@@ -59,7 +59,7 @@ public final class PemFixtures {
             -----END EC PRIVATE KEY-----
             """;
 
-    /** Without a name of a host. */
+    /** Has no host name. */
     static final String CLIENT_CERTIFICATE = """
             -----BEGIN CERTIFICATE-----
             MIIBpDCCAUmgAwIBAgIUDc9oUo1h7KXe+lFACE2qIPal2KcwCgYIKoZIzj0EAwIw
@@ -107,7 +107,7 @@ public final class PemFixtures {
             -----END EC PRIVATE KEY-----
             """;
 
-    /** Has signed itself. */
+    /** Self-signed. */
     static final String RSA_CERTIFICATE = """
             -----BEGIN CERTIFICATE-----
             MIIB+jCCAWOgAwIBAgIURPp3uqY1nHqURzLVO5Mepq5GMrYwDQYJKoZIhvcNAQEL
@@ -146,7 +146,7 @@ public final class PemFixtures {
             -----END PRIVATE KEY-----
             """;
 
-    /** What PKCS#8 wraps. */
+    /** The key inside the PKCS#8 wrapper. */
     static final String RSA_KEY_PKCS1 = rsa(RSA_KEY_PKCS8);
 
     private static String rsa(String pkcs8) {

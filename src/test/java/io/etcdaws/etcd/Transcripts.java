@@ -7,7 +7,7 @@ import static io.etcdaws.ScriptedServer.text;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 
-/** What real etcds answered, with addresses and ids as they were. */
+/** Responses recorded from real etcd servers, with their original addresses and ids. */
 final class Transcripts {
     static final String HEADER =
             "\"header\":{\"cluster_id\":\"17478742799590499586\",\"member_id\":\"7566053002334159444\",\"raft_term\":\"2\"}";
@@ -52,12 +52,12 @@ final class Transcripts {
         return json(200, "{\"etcdserver\":\"" + server + "\",\"etcdcluster\":\"" + cluster + "\"}");
     }
 
-    /** An error as 3.4 and upstream's 3.5 spell it. */
+    /** An error in the format of 3.4 and upstream's 3.5. */
     static Answer error34(int status, int code, String message) {
         return json(status, "{\"error\":\"" + message + "\",\"message\":\"" + message + "\",\"code\":" + code + "}");
     }
 
-    /** An error as Debian's 3.5 and 3.6 spell it. */
+    /** An error in the format of Debian's 3.5 and 3.6. */
     static Answer error35(int status, int code, String message) {
         return json(status, "{\"code\":" + code + ", \"message\":\"" + message + "\", \"details\":[]}");
     }

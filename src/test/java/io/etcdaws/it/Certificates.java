@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class Certificates {
     private final Path directory;
 
-    /** Makes them in that directory, for servers at these addresses. */
+    /** Creates the certificates in this directory, for servers at these addresses. */
     Certificates(Path directory, Stream<String> addresses) throws IOException {
         this.directory = directory;
         String names = addresses.map(address -> ",IP:" + address).collect(Collectors.joining());
@@ -32,7 +32,7 @@ final class Certificates {
         Processes.run(directory, "openssl " + arguments);
     }
 
-    /** Has a node's etcd want and show certificates everywhere, and its program show them, too. */
+    /** Configures mutual TLS for a node's etcd and etcd-aws. */
     void protect(LabNode node) {
         Path authority = directory.resolve("ca.pem");
         Path certificate = directory.resolve("node.pem");

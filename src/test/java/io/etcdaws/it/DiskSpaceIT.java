@@ -31,7 +31,7 @@ class DiskSpaceIT extends WholeProgramTest {
         Awaitility.await("writes").until(() -> live.writer().acknowledged() > before);
 
         String defragmented = live.running().get(0).run("defrag").succeeded();
-        // Changes of the leader are not counted: the periodic mode may have made one at the same time.
+        // Leadership transfers are not counted, because periodic mode may have made one at the same time.
         assertEquals(
                 3,
                 defragmented

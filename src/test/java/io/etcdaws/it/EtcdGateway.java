@@ -15,7 +15,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** etcd's JSON gateway, and the program's management endpoint, as the harness asks them: it reaches all nodes, cut off or not. */
+/** The harness's client for etcd's JSON gateway and the management endpoint. It also reaches isolated nodes. */
 final class EtcdGateway {
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -24,7 +24,7 @@ final class EtcdGateway {
 
     private EtcdGateway() {}
 
-    /** Asks a node's etcd; gives its answer if it was a good one and came in time. */
+    /** Calls a node's etcd. The result is empty if the call fails or times out. */
     static CompletableFuture<Optional<JsonObject>> ask(LabNode node, String path, JsonObject body, Duration limit) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + path))
                 .timeout(limit)
@@ -44,7 +44,7 @@ final class EtcdGateway {
         }
     }
 
-    /** Writes a key through a node; tells whether that was acknowledged. */
+    /** Writes a key through a node. Returns whether etcd acknowledged the write. */
     static boolean put(LabNode node, String key, byte[] value, Duration limit) {
         JsonObject body = new JsonObject();
         body.addProperty("key", encode(key));
@@ -62,7 +62,7 @@ final class EtcdGateway {
                 .join();
     }
 
-    /** Text as the gateway wants keys and values. */
+    /** The gateway requires keys and values in Base64. */
     static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What fails says so with the promised exit code, and leaves everything as it was. */
+/** A failed run exits with the documented code and changes nothing. */
 class FailureIT extends WholeProgramTest {
     @Test
     void aPartOfTheGroupDoesNotFormAClusterOfItsOwn() {

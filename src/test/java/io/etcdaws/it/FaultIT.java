@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Machines, disks, networks and AWS that fail in a group whose etcd wants client certificates: the members become the group
- * again, and nothing is lost. {@code scripts/soak} does so for longer.
+ * Injects machine, disk, network and AWS faults into a group whose etcd requires client certificates. The members must
+ * match the group again, without data loss. {@code scripts/soak} runs this for longer.
  */
 class FaultIT extends SharedGroupTest {
     private static final int SEED = number("SOAK_SEED", 1);
@@ -41,7 +41,7 @@ class FaultIT extends SharedGroupTest {
             certificates.protect(node);
             node.with("ETCD_AWS_LOG_LEVEL", "info");
         });
-        live.mayBeUnaudited(change -> true); // by a program that was killed before it could tell of the change
+        live.mayBeUnaudited(change -> true); // etcd-aws may be killed before it logs a change
         return live;
     }
 
@@ -59,7 +59,7 @@ class FaultIT extends SharedGroupTest {
                     transitions().subList(before, transitions().size());
             assertEquals(fault.lasts() == Lasts.FOR_GOOD, !changes.isEmpty(), () -> fault + ": " + changes);
             if (fault == Fault.RETIRED || fault == Fault.GROWN || fault == Fault.SHRUNK) {
-                // A leader that was frozen by a busy machine is the worst that may happen.
+                // In the worst allowed case, a busy machine freezes the leader.
                 Duration silence = live.writer().longestSilence();
                 assertTrue(silence.toSeconds() < 5, () -> fault + ": no write was acknowledged for " + silence);
             }

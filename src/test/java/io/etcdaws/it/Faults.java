@@ -17,15 +17,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** Breaks a live group whose hooks hold up instances, one thing after another. */
+/** Injects one fault after another into a live group with lifecycle hooks. */
 final class Faults {
     /** For how long a fault lasts if nothing else is broken. */
     enum Lasts {
-        /** The group replaces, adds or removes members. After this time, that has begun. */
+        /** The group replaces, adds or removes members. That begins within this time. */
         FOR_GOOD(Duration.ofSeconds(2)),
-        /** It passes, and the members stay. */
+        /** The fault is temporary, and the members do not change. */
         BRIEFLY(Duration.ofSeconds(3)),
-        /** The same, but for longer than any proof that a member is gone. */
+        /** Also temporary, but longer than it takes to confirm that a member is gone. */
         LONG(Duration.ofSeconds(9));
 
         private final Duration time;
@@ -39,7 +39,7 @@ final class Faults {
         }
     }
 
-    /** What is done to a group, much of it to one of its nodes. */
+    /** A fault in a group. Many faults affect only one node. */
     enum Fault {
         TERMINATED(Lasts.FOR_GOOD),
         RETIRED(Lasts.FOR_GOOD),
@@ -77,7 +77,7 @@ final class Faults {
     private static final int SMALLEST = 3;
     private static final int LARGEST = 5;
 
-    /** Something that is over some time later, on a node or, if that is empty, elsewhere. */
+    /** A temporary fault. The node is empty if the fault is not on a node. */
     private record Passing(long untilNanos, String node, Runnable heal) {}
 
     private final LiveGroup live;
@@ -94,7 +94,7 @@ final class Faults {
         this.desired = live.running().size();
     }
 
-    /** Makes a random fault that the quorum bears now. */
+    /** Injects a random fault that the cluster can survive now. */
     void next() {
         settle();
         Fault fault;
@@ -112,7 +112,7 @@ final class Faults {
                 hasQuorumWithout(node);
             case GROWN -> desired < LARGEST;
             case SHRUNK -> desired > SMALLEST && isWhole();
-            // The quorum that is lost comes back.
+            // The loss of quorum is temporary.
             case RETIRED, DISK_WIPED, QUORUM_LOST -> isWhole();
             default -> true;
         };
@@ -138,7 +138,7 @@ final class Faults {
         return passing.isEmpty() && leaving.isEmpty() && live.isConverged();
     }
 
-    /** Makes a fault; those that concern no node ignore the given one. */
+    /** Injects a fault. Faults that are not specific to a node ignore the given node. */
     void make(Fault fault, LabNode node) {
         live.recorder().remark(fault + " " + node.id());
         made.merge(fault, 1, Integer::sum);
@@ -239,7 +239,7 @@ final class Faults {
         passing.add(new Passing(System.nanoTime() + time.toNanos(), node, heal));
     }
 
-    /** Ends what is to end by now. */
+    /** Heals expired faults and terminates released instances. */
     private void settle() {
         long now = System.nanoTime();
         heal(passing.stream().filter(one -> one.untilNanos() <= now).toList());
@@ -253,7 +253,7 @@ final class Faults {
         over.forEach(one -> one.heal().run());
     }
 
-    /** Ends all that passes, and waits until the members are the group again, and all its instances are in service. */
+    /** Heals all temporary faults, then waits until the members match the group and all instances are in service. */
     void converge() {
         live.recorder().remark("all healed");
         heal(List.copyOf(passing));
@@ -267,7 +267,7 @@ final class Faults {
         wiped.clear();
     }
 
-    /** How often each fault was made. */
+    /** How often each fault was injected. */
     Map<Fault, Integer> made() {
         return made;
     }

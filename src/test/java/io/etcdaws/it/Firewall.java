@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Cuts nodes off. All nodes are on the loopback interface, and what they dial comes from 127.0.0.1, so packets are known by
- * the group id of the process that sends them, and those that answer a dialled connection by the mark that its first packet
- * has put on it. AWS, the metadata and this harness have group id 0 and stay reachable.
+ * Isolates nodes. All nodes use the loopback interface, and their outgoing connections come from 127.0.0.1. So the
+ * rules match packets by the group id of the sending process, and replies by the mark on their connection. AWS, the
+ * metadata service and this harness have group id 0 and stay reachable.
  */
 final class Firewall {
-    /** What does not get through. */
+    /** The blocked direction. */
     enum Cut {
         /** Nobody reaches the node; it reaches the others, and their answers reach it. */
         INBOUND,
         /** The node reaches nobody; the others reach it, and its answers reach them. */
         OUTBOUND,
-        /** Nothing in either direction. */
+        /** Blocks both directions. */
         BOTH
     }
 
@@ -46,7 +46,7 @@ final class Firewall {
         }
     }
 
-    /** Removes what this run, or an earlier one that was killed, has made. */
+    /** Removes the rules of this run, or of an earlier run that was killed. */
     static void remove() {
         for (String table : TABLES) {
             tryIptables(table, "-D OUTPUT -j " + CHAIN);
@@ -55,7 +55,7 @@ final class Firewall {
         }
     }
 
-    /** Marks the connections that the node dials from now on. */
+    /** Marks the node's outgoing connections from now on. */
     static synchronized void mark(LabNode node) {
         if (MARKED.isEmpty()) {
             prepare();
@@ -67,16 +67,16 @@ final class Firewall {
         }
     }
 
-    /** Cuts a node off, in place of how it was cut off before. */
+    /** Isolates a node, replacing any earlier isolation. */
     static synchronized void cut(LabNode node, Cut cut) {
         heal(node);
         long id = groupId(node);
         String address = node.address();
         String network = address.replaceFirst("\\d+$", "0/24");
-        // What is sent to the node, but by itself and by the harness.
+        // Packets to the node, except from itself and from the harness.
         String inbound = "-d " + address + " -m owner ! --gid-owner " + id + " -m owner ! --gid-owner 0";
         String outbound = "-d " + network + " -m iprange ! --dst-range " + address + " -m owner --gid-owner " + id;
-        // What the others answer in connections that the node has dialled.
+        // Replies on connections that the node opened.
         String answers = "-s " + network + " -m iprange ! --src-range " + address + " -m connmark --mark " + id;
         List<String> rules = switch (cut) {
             case INBOUND -> List.of(inbound);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are terminated while the cluster needs their data. */
 class HandOverIT extends WholeProgramTest {
-    /** Somebody has set the cluster up by hand, before this program came. */
+    /** The cluster was set up by hand, before etcd-aws was installed. */
     @ParameterizedTest
     @EnumSource
     void theOnlyNodeLosesPowerWhileItIsReplacedAndServesAgainUntilItsReplacementVotes(Etcd version) throws IOException {

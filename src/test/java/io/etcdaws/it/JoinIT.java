@@ -19,7 +19,7 @@ class JoinIT extends WholeProgramTest {
     void theReplacementOfATerminatedNodeDoesWhatItsPlanHasTold() {
         LabGroup three = groupOf(3).serving();
         three.node(2).terminate();
-        // It may have led.
+        // It may have been the leader.
         LabGroup.awaitHealthy(three.nodes().subList(0, 2));
         LabNode fresh = three.launch();
         List<LabNode> after = List.of(three.node(0), three.node(1), fresh);

@@ -28,7 +28,7 @@ final class LabGroup {
     private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
     static {
-        // A machine that is busy with other tests takes minutes for what is done in seconds.
+        // Steps that normally take seconds can take minutes while other tests run.
         Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
     }
 
@@ -78,7 +78,6 @@ final class LabGroup {
         return version.binary(program);
     }
 
-    /** One more instance of the group. */
     LabNode launch() {
         return addNode(cloud.add());
     }
@@ -157,7 +156,7 @@ final class LabGroup {
         return members;
     }
 
-    /** The id of the cluster that a node belongs to, by its own word, as logs and the group's mark have it. */
+    /** The cluster id that a node reports, in the format of the logs and the group's mark. */
     static String clusterId(LabNode node) {
         JsonObject list = EtcdGateway.ask(node, "/v3/cluster/member/list", new JsonObject(), Duration.ofSeconds(5))
                 .join()
@@ -166,7 +165,7 @@ final class LabGroup {
         return Long.toHexString(Long.parseUnsignedLong(decimal));
     }
 
-    /** Waits until these are healthy, and each says that the cluster's members are exactly they, all started. */
+    /** Waits until these nodes are healthy, and each lists exactly these nodes as started members. */
     static void awaitMembers(List<LabNode> expected) {
         awaitHealthy(expected);
         Map<String, String> wanted = new LinkedHashMap<>();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One instance of the group: its own loopback address, peers file, data directory, and etcd. */
 final class LabNode {
-    /** The program itself ends after 5 minutes, whatever it waits for. It waits longer on a busy machine. */
+    /** etcd-aws itself times out after 5 minutes. This limit leaves a margin for a busy machine. */
     static final Duration LIMIT = Duration.ofMinutes(6);
 
     private final Cloud cloud;
@@ -96,7 +96,7 @@ final class LabNode {
         return this;
     }
 
-    /** Tells the program where the data directory is, so that it can know it to be empty. */
+    /** Configures the data directory, so that etcd-aws can recognize it as empty. */
     LabNode knowingItsData() {
         return with("ETCD_AWS_ETCD_DATA_DIR", dataDirectory().toString());
     }
@@ -113,13 +113,13 @@ final class LabNode {
         etcdFlags.add("--initial-advertise-peer-urls=" + peerUrl);
     }
 
-    /** Has the machine's programs look host names up in this file, in place of {@code /etc/hosts}. */
+    /** Makes the machine's programs resolve host names from this file instead of {@code /etc/hosts}. */
     void resolvingBy(Path hosts) {
         namespace = List.of(
                 "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString());
     }
 
-    /** Has etcd use TLS, and the program, too, with the options that curl would need. */
+    /** Enables TLS for etcd with these flags, and for etcd-aws with these curl options. */
     void withTls(List<String> flags, String curlOptions) {
         scheme = "https";
         etcdFlags.addAll(flags);
@@ -128,7 +128,6 @@ final class LabNode {
         variables.put("ETCD_CURLOPTS", curlOptions);
     }
 
-    /** Starts the jar with these arguments. */
     Running start(String... arguments) {
         return start(Tools.runJar(), arguments);
     }
@@ -138,7 +137,7 @@ final class LabNode {
         return Processes.start(directory, "run-" + runs, variables, concat(program, List.of(arguments)));
     }
 
-    /** Runs the jar with these arguments to its end. */
+    /** Runs the jar and waits until it exits. */
     Result run(String... arguments) {
         return start(arguments).await(LIMIT);
     }
@@ -148,7 +147,7 @@ final class LabNode {
         return start(Tools.runJarPlainly(), arguments).await(LIMIT);
     }
 
-    /** Runs it once, which must succeed; gives the peers file, without the token that a new cluster has in it. */
+    /** Runs one-shot mode, which must succeed. Returns the peers file without the initial cluster token. */
     String onceSucceeds(String... arguments) {
         run(Stream.concat(Stream.of("--once"), Stream.of(arguments)).toArray(String[]::new))
                 .succeeded();
@@ -185,7 +184,7 @@ final class LabNode {
     private List<String> etcdCommand() {
         List<String> command = new ArrayList<>(List.of(
                 version.binary("etcd"),
-                // Power fails for no machine here: what was written is there.
+                // No machine really loses power here, so writes survive without fsync.
                 "--unsafe-no-fsync",
                 "--data-dir=" + dataDirectory(),
                 "--listen-client-urls=" + clientUrl() + "," + labUrl(),
@@ -196,7 +195,7 @@ final class LabNode {
         return command;
     }
 
-    /** The services run with a group id of their own, by which {@link Firewall} knows their packets. */
+    /** The services run with their own group id, so that {@link Firewall} can match their packets. */
     private NodeServices.Setup setup() {
         Firewall.mark(this);
         List<String> asGroup =
@@ -217,7 +216,6 @@ final class LabNode {
         return machine;
     }
 
-    /** Asks this node's etcd, or has it do something. */
     Result etcdctl(String... arguments) {
         List<String> command = new ArrayList<>(
                 List.of(Etcd.V3_5.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl()));
@@ -233,14 +231,13 @@ final class LabNode {
                 .until(() -> etcdctl(arguments).exitCode() == 0);
     }
 
-    /** Kills etcd as a lost machine does; its port then refuses. */
+    /** Kills etcd to simulate a lost machine. Its port then refuses connections. */
     void killEtcd() {
         if (etcd != null) {
             ProcessTree.kill(etcd);
         }
     }
 
-    /** Loses the disk. */
     void wipeData() {
         if (!Files.exists(dataDirectory())) {
             return;
@@ -253,7 +250,7 @@ final class LabNode {
         }
     }
 
-    /** How many members' data the program has set aside. */
+    /** The number of member directories that etcd-aws has set aside. */
     long dataSetAside() {
         try (Stream<Path> files = Files.list(dataDirectory())) {
             return files.filter(file -> file.getFileName().toString().startsWith("member.old-"))
@@ -263,7 +260,7 @@ final class LabNode {
         }
     }
 
-    /** The instance is terminated, and its machine is gone with its etcd. */
+    /** Terminates the instance and stops its processes. */
     void terminate() {
         close();
         cloud.remove(id);

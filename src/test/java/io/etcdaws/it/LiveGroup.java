@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** A group whose nodes run the program in its periodic mode, written to and watched all the time. */
+/** A group whose nodes run periodic mode, under continuous writes and monitoring. */
 final class LiveGroup {
-    /** What is set so that logs can be read, and tests need not wait as operators can. */
+    /** Settings for machine-readable logs and shorter waits than in production. */
     private static final Map<String, String> SETTINGS = Map.of(
             "ETCD_AWS_LOG_LEVEL", "debug",
             "ETCD_AWS_LOG_FORMAT", "json",
@@ -43,7 +43,7 @@ final class LiveGroup {
     /**
      * A group of machines that are switched off.
      *
-     * @param setUp what else each node is given before it is switched on
+     * @param setUp configures each node before it is switched on
      */
     LiveGroup(LabGroup group, Consumer<LabNode> setUp) {
         this.group = group;
@@ -78,7 +78,7 @@ final class LiveGroup {
         node.machine().supervise();
     }
 
-    /** A new instance of the group that boots. */
+    /** Launches and boots a new instance. */
     LabNode join() {
         return switchedOn(group.launch());
     }
@@ -93,22 +93,22 @@ final class LiveGroup {
         return node;
     }
 
-    /** The instance is terminated without warning. */
+    /** Terminates the instance without a notice. */
     void terminate(LabNode node) {
         recorder.remark("gone: " + node.id());
         running.remove(node);
         mayLeave(node.id());
         node.terminate();
-        // Its disk is gone, too; many of them would fill this machine's.
+        // Otherwise the data of terminated nodes would fill this machine's disk.
         node.wipeData();
     }
 
-    /** From now on the group's lifecycle hooks hold up what is launched and what is retired. */
+    /** Enables the group's launch and termination hooks. */
     void holdsUpInstances() {
         group.cloud().setHooks(true);
     }
 
-    /** The group ends an instance, after its hook. */
+    /** Terminates an instance through its lifecycle hook. */
     void retire(LabNode node) {
         recorder.remark("retired: " + node.id());
         mayLeave(node.id());
@@ -125,15 +125,15 @@ final class LiveGroup {
         return lifecycle(node).equals("Terminating:Proceed");
     }
 
-    /** Waits until the group has let a retired instance go; its machine is then switched off. */
+    /** Waits until a retired instance has completed its hook, then switches its machine off. */
     void awaitGone(LabNode node) {
         Awaitility.await(node.id() + " to be let go").until(() -> isReleased(node));
         terminate(node);
     }
 
     /**
-     * Waits until the node is no member any more, and whoever removed it has told so. A node may remove itself: were it
-     * switched off as soon as the list changes, its log would end before the line that accounts for it.
+     * Waits until the node's member is removed and the removal is logged. A node may remove itself, so switching it off
+     * as soon as the list changes could lose the audit line.
      */
     void awaitLeft(LabNode node) {
         Awaitility.await(node.id() + " to leave")
@@ -148,17 +148,19 @@ final class LiveGroup {
         join();
     }
 
-    /** The member of that name may leave although it is healthy: its instance is to end, or its disk was lost. */
+    /** Allows this member to leave although it is healthy, because its instance is terminating or lost its disk. */
     void mayLeave(String member) {
         mayGo.add(member);
     }
 
-    /** That member must stay again. */
+    /** Reverts {@link #mayLeave}. */
     void mustStay(String member) {
         mayGo.remove(member);
     }
 
-    /** Some changes need no audit line: made by hand, or by a program that was killed before it could tell of them. */
+    /**
+     * Allows changes without an audit line: manual ones, or those of a process that was killed before it logged them.
+     */
     void mayBeUnaudited(Predicate<Change> changes) {
         mayBeUnaudited = changes;
     }
@@ -218,7 +220,7 @@ final class LiveGroup {
         return difference().isEmpty();
     }
 
-    /** What is not as it shall be; empty if all is. */
+    /** Describes how the cluster differs from the expected state; empty if it does not. */
     private String difference() {
         Set<String> wanted = new TreeSet<>();
         running.forEach(node -> wanted.add(node.id() + " at " + node.peerUrl()));
@@ -232,7 +234,7 @@ final class LiveGroup {
                 : "wanted " + wanted + ", members " + voters + ", healthy " + healthy;
     }
 
-    /** Checks all that must hold at the end of every test: the members are the group, and nothing was lost on the way. */
+    /** Checks the invariants after every test: the members match the group, and no write was lost. */
     void verify() {
         awaitConverged();
         writer.close();
@@ -250,7 +252,7 @@ final class LiveGroup {
                 .toList();
     }
 
-    /** What was seen that must never be, and what no log may hold. */
+    /** The violated invariants and the forbidden log lines. */
     List<String> violations() {
         List<String> violations = new ArrayList<>(recorder.violations(mayGo::contains));
         for (LabNode node : group.nodes()) {
@@ -262,7 +264,6 @@ final class LiveGroup {
         return violations;
     }
 
-    /** Ends everything that belongs to the group. */
     void close() {
         writer.close();
         recorder.close();

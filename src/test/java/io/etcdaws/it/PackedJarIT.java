@@ -21,13 +21,13 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The jar as it is shipped, after the code that nothing reaches has been taken out. */
+/** Tests the shipped jar, from which unreachable code has been removed. */
 class PackedJarIT extends WholeProgramTest {
     private static final long LARGEST_BYTES = 20_000_000;
 
     private static final Pattern CLASS = Pattern.compile("(?:[a-z]\\w*\\.){2,}[A-Z]\\w*(?:\\$\\w*)*");
 
-    /** What the configuration names and this program has no use for: messages between machines, and the log's old bridge. */
+    /** Classes that the configuration names but etcd-aws does not use, such as those for remote messages. */
     private static final Pattern LEFT_OUT = Pattern.compile(
             "com\\.google\\.protobuf\\..*"
                     + "|com\\.typesafe\\.sslconfig\\..*"

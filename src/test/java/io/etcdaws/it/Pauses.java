@@ -3,7 +3,7 @@ package io.etcdaws.it;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waiting where there is nothing to wait for but time. */
+/** Sleeps in tests that have no condition to wait for. */
 final class Pauses {
     private Pauses() {}
 

@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What the periodic mode does in a group of three whose machines are well, and how it is watched, reloaded and stopped. */
+/** Tests periodic mode on three healthy machines, including monitoring, reloading and stopping. */
 class PeriodicIT extends SharedGroupTest {
     private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
 
-    /** These rounds take longer than any proof that a member is gone. */
+    /** These rounds take longer than confirming that a member is gone. */
     private static final int ROUNDS_TO_REMOVE = 5;
 
     private final Random moments = new Random(7);
@@ -58,7 +58,7 @@ class PeriodicIT extends SharedGroupTest {
         Files.writeString(configuration(), text);
     }
 
-    // How it is watched.
+    // Monitoring.
 
     private static String get(LabNode node, String path) {
         return EtcdGateway.management(node, path)
@@ -94,7 +94,7 @@ class PeriodicIT extends SharedGroupTest {
     @Test
     void aConvergedClusterCostsOneCallANodeARoundAndNoMetadata() {
         awaitRounds(1);
-        // On a busy machine, a probe may time out, and the next round then asks more.
+        // On a busy machine, a probe may time out, and the next round then makes more calls.
         Awaitility.await("two cheap rounds of each node").untilAsserted(() -> {
             long before = rounds();
             Map<String, Long> requests = requestsInRounds(2);
@@ -102,7 +102,7 @@ class PeriodicIT extends SharedGroupTest {
 
             assertEquals(Set.of("DescribeAutoScalingGroups"), requests.keySet());
             long sum = requests.values().stream().mapToLong(Long::longValue).sum();
-            // One round of each node may have asked and not ended.
+            // Each node may have one unfinished round that has already called AWS.
             assertTrue(sum <= rounds + live().running().size(), () -> requests + " in " + rounds + " rounds");
         });
     }
@@ -118,7 +118,7 @@ class PeriodicIT extends SharedGroupTest {
         return requests;
     }
 
-    /** Waits until each node has decided that many times more. */
+    /** Waits until each node has completed this many more rounds. */
     private void awaitRounds(int more) {
         Awaitility.await("the first round of each node")
                 .untilAsserted(() ->
@@ -138,7 +138,7 @@ class PeriodicIT extends SharedGroupTest {
         return status(node).getAsJsonObject("round").get("number").getAsLong();
     }
 
-    // How it is reloaded.
+    // Reloading.
 
     @Test
     void aChangedConfigurationIsUsedAndAWrongOneRefused() throws IOException {
@@ -150,7 +150,7 @@ class PeriodicIT extends SharedGroupTest {
         Snapshots snapshots =
                 Snapshots.of(new DirectoryStore(backups), live().group().name());
         Awaitility.await("two snapshots").until(() -> snapshots.list().size() >= 2);
-        // One of the three nodes saves each.
+        // Only one of the three nodes saves each snapshot.
         snapshots.list().forEach(id -> assertEquals(0, id.at().getEpochSecond() % 5, id::toString));
 
         configure("etcd-aws.aws.max-attempt = 3\n");
@@ -164,7 +164,7 @@ class PeriodicIT extends SharedGroupTest {
         assertEquals(starts, node.machine().periodic().starts(), "it was not restarted");
     }
 
-    // Changes that somebody makes by hand.
+    // Manual changes.
 
     private Entry memberAt(String peerUrl) {
         return live().recorder().members().stream()
@@ -215,7 +215,7 @@ class PeriodicIT extends SharedGroupTest {
         live.leader().changeMembers("member", "remove", member.hexadecimalId());
     }
 
-    // Instances that are told that they end.
+    // Termination notices.
 
     @Test
     void theMemberOfASpotInstanceThatIsToEndLeavesBeforeItAndTheOthersRunTheirCommand() {
@@ -253,7 +253,7 @@ class PeriodicIT extends SharedGroupTest {
         live.terminate(leaving);
     }
 
-    // How it is stopped: within 5 s, in the middle of anything, and nothing is half-written.
+    // Stopping: takes at most 5 s at any point, and leaves no half-written files.
 
     @Test
     void stopsWhileItStartsAndWhileItChangesTheMembers() throws IOException {
@@ -293,7 +293,7 @@ class PeriodicIT extends SharedGroupTest {
         Process stopped = node.machine().periodic().disable().orElseThrow();
         stopped.destroy();
         Awaitility.await("periodic mode to end").atMost(LONGEST_STOP).until(() -> !stopped.isAlive());
-        // A Java that was told to end before it had come to the program ends by the signal.
+        // The JVM exits with 143 if the signal arrives before etcd-aws has started.
         assertTrue(Set.of(0, 143).contains(stopped.exitValue()), stopped::toString);
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
         try (Stream<Path> files = Files.list(node.directory())) {

@@ -43,9 +43,8 @@ final class Processes {
         SUPERVISOR.schedule(task, 0, 100);
     }
 
-    /** How a program ended. */
     record Result(int exitCode, String stdout, String stderr, Duration took) {
-        /** What it printed; it must have succeeded. */
+        /** Asserts success and returns the standard output. */
         String succeeded() {
             if (exitCode != 0) {
                 throw new AssertionError(toString());
@@ -62,11 +61,11 @@ final class Processes {
 
     /** A program that runs, with its output in files. */
     record Running(Process process, Path stdout, Path stderr, long startedNanos) {
-        /** Waits for its end; a program that does not end by then is killed, and that is a failure. */
+        /** Waits until the program exits. At the limit, kills it and fails. */
         Result await(Duration limit) {
             try {
                 if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                    // A Java program tells on its standard output what its threads are at.
+                    // Makes a JVM print a thread dump to its standard output.
                     ProcessTree.signal("QUIT", List.of(process.pid()));
                     process.waitFor(1, TimeUnit.SECONDS);
                     process.destroyForcibly();
@@ -85,7 +84,7 @@ final class Processes {
         }
     }
 
-    /** Starts a program with nothing in its environment but what is given, and the PATH. */
+    /** Starts a program with only the given environment and the PATH. */
     static Running start(Path directory, String name, Map<String, String> environment, List<String> command) {
         try {
             Files.createDirectories(directory);
@@ -102,7 +101,7 @@ final class Processes {
         }
     }
 
-    /** Runs a program that is soon over and leaves no files; gives what it said if it failed, else nothing. */
+    /** Runs a short command without output files. Returns its output if it fails; otherwise empty. */
     static Optional<String> tell(String command) {
         try {
             Process process =
@@ -117,7 +116,7 @@ final class Processes {
         }
     }
 
-    /** Runs a program that must succeed; gives its standard output. */
+    /** Runs a program that must succeed, and returns its standard output. */
     static String run(Path directory, String command) {
         return start(directory, "run-" + System.nanoTime(), Map.of(), words(command))
                 .await(Duration.ofSeconds(30))

@@ -12,22 +12,21 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** What the program has told of itself in its log, of which each line is an object. */
+/** Reads the logs of etcd-aws, which have one JSON object per line. */
 final class ProgramLogs {
     private static final String AUDIT = "audit ";
 
     private ProgramLogs() {}
 
-    /** A line of the log. */
     record Line(Instant at, String level, String message) {}
 
     /** A membership change as the program has recorded it. */
     record Audited(Instant at, JsonObject record) {
         /**
-         * Whether this tells of a change.
+         * Whether this record describes the given change.
          *
          * @param kind such as {@code add}
-         * @param id of the member, as etcd's JSON has it: decimal, without a sign
+         * @param id the member id in unsigned decimal, as in etcd's JSON
          */
         boolean tells(String kind, String id) {
             String member = Long.toHexString(Long.parseUnsignedLong(id));
@@ -76,7 +75,7 @@ final class ProgramLogs {
                 .toList();
     }
 
-    /** Whether a node's program has said this in any of its runs. */
+    /** Whether etcd-aws has logged this text in any run on the node. */
     static boolean said(LabNode node, String words) {
         return read(node).contains(words);
     }

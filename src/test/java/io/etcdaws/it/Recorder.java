@@ -25,22 +25,22 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Looks at every node's etcd several times a second, over connections that no cut concerns, and remembers each change of the
- * member list with who was healthy before it. It knows nothing of what the program thinks.
+ * Polls every node's etcd several times a second, even if the node is isolated. Records each change of the member list,
+ * and which members were healthy before it. It is independent of etcd-aws.
  */
 final class Recorder implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration LIMIT = Duration.ofMillis(800);
 
     /**
-     * For how long a voter counts as healthy after it was seen so. The program looks again right before it makes a change; a
-     * fault within that moment is no mistake of its.
+     * How long a voter counts as healthy after a successful poll. etcd-aws probes again right before a change, but
+     * cannot notice a fault between that probe and the change.
      */
     private static final Duration MOMENT = Duration.ofMillis(1500);
 
-    /** A member as a list has it. */
+    /** An entry of the member list. */
     record Entry(String id, String name, String peerUrl, boolean learner, boolean started) {
-        /** The id as {@code etcdctl} wants it. */
+        /** The id in the format that {@code etcdctl} requires. */
         String hexadecimalId() {
             return Long.toHexString(Long.parseUnsignedLong(id));
         }
@@ -51,13 +51,13 @@ final class Recorder implements AutoCloseable {
                     + (started ? "" : ", not started");
         }
 
-        /** What a membership change can change: not whether it has started. */
+        /** The fields that a membership change can affect. They do not include whether the member has started. */
         private String place() {
             return id + peerUrl + learner;
         }
     }
 
-    /** What one node's etcd said of itself. */
+    /** The state that one node's etcd reported. */
     private record Seen(
             String memberId, String clusterId, boolean healthy, long term, long index, Map<String, Entry> members) {}
 
@@ -70,14 +70,13 @@ final class Recorder implements AutoCloseable {
     record Change(String kind, String member) {}
 
     /**
-     * The member list has become another.
+     * A change of the member list.
      *
-     * @param healthy the members that were seen healthy in the moment before, by id
-     * @param live those of them that were seen so in the very last look before
+     * @param healthy the ids of the members that were healthy shortly before
+     * @param live the subset that was healthy in the last poll before the change
      */
     record Transition(
             Instant at, Map<String, Entry> before, Map<String, Entry> after, Set<String> healthy, Set<String> live) {
-        /** Who is not in the list any more. */
         List<Entry> removed() {
             return before.values().stream()
                     .filter(entry -> !after.containsKey(entry.id()))
@@ -119,7 +118,7 @@ final class Recorder implements AutoCloseable {
             return left > voters.size() / 2;
         }
 
-        /** etcd itself gives a vote only to a learner that is in step, which the health of a learner does not tell. */
+        /** etcd only promotes a learner that is up to date. A learner's health does not show whether it is. */
         private boolean wasLearner(String id) {
             return before.containsKey(id) && before.get(id).learner();
         }
@@ -144,7 +143,7 @@ final class Recorder implements AutoCloseable {
     private String told = "";
     private volatile boolean over;
 
-    /** Begins to look at the nodes that are there at each moment, and writes what becomes different into a file. */
+    /** Starts polling the current nodes, and writes each change to the timeline file. */
     Recorder(Supplier<List<LabNode>> nodes, Path timeline) {
         this.nodes = nodes;
         this.timeline = timeline;
@@ -197,7 +196,7 @@ final class Recorder implements AutoCloseable {
                 members);
     }
 
-    /** A member whose database is full serves all the same. */
+    /** A member with a full database still serves. */
     private static boolean isNoSpace(JsonElement error) {
         return error.getAsString().contains("NOSPACE");
     }
@@ -221,7 +220,7 @@ final class Recorder implements AutoCloseable {
                 .filter(one -> one.healthy() && isNewest(one))
                 .max((one, other) -> Long.compare(one.index(), other.index()))
                 .ifPresent(newest -> follow(newest, now));
-        // Only after the comparison: who is healthy now may be so because of the change.
+        // Updated after the comparison, because the change itself may have made a member healthy.
         healthy.forEach(id -> lastHealthy.put(id, now));
         healthyNow = healthy;
         nodesHealthyNow = healthyNodes;
@@ -268,17 +267,17 @@ final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Writes a remark into the timeline, such as a fault that is made. */
+    /** Writes a remark into the timeline, such as an injected fault. */
     synchronized void remark(String what) {
         tell(Instant.now(), what);
     }
 
-    /** The nodes whose etcd was healthy in the last look. */
+    /** The nodes whose etcd was healthy in the last poll. */
     synchronized Set<String> healthyNodes() {
         return Set.copyOf(nodesHealthyNow);
     }
 
-    /** The member list in the last look. */
+    /** The member list in the last poll. */
     synchronized List<Entry> members() {
         return List.copyOf(members.values());
     }
@@ -298,9 +297,9 @@ final class Recorder implements AutoCloseable {
     }
 
     /**
-     * What was seen that must never be.
+     * The violated invariants.
      *
-     * @param mayGo whether the instance of a healthy member may leave: because it is to end, or lost its disk
+     * @param mayGo whether a healthy member may leave, because its instance is terminating or lost its disk
      */
     synchronized List<String> violations(Predicate<String> mayGo) {
         List<String> violations = new ArrayList<>();
@@ -323,14 +322,13 @@ final class Recorder implements AutoCloseable {
         return violations;
     }
 
-    /** What was changed since this began to look, the oldest first. */
+    /** All recorded changes, the oldest first. */
     synchronized List<Change> changes() {
         return transitions.stream()
                 .flatMap(transition -> transition.changes().stream())
                 .toList();
     }
 
-    /** Looks no more. */
     @Override
     public void close() {
         over = true;

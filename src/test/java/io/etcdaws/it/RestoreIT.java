@@ -83,7 +83,7 @@ class RestoreIT extends WholeProgramTest {
         live.close();
     }
 
-    /** Kills a run as soon as it has said this, if it has not ended before. */
+    /** Kills a run as soon as it prints this text, unless it has already exited. */
     private static void killAfter(String said, Running run) {
         Awaitility.await(said)
                 .pollInterval(Duration.ofMillis(20))
@@ -95,7 +95,7 @@ class RestoreIT extends WholeProgramTest {
         return Files.exists(file) ? Files.readString(file) : "";
     }
 
-    /** As of the same revision, which etcd names in the answer to a write. */
+    /** Compares all nodes at the same revision, taken from the response to a write. */
     private static void assertSameData(List<LabNode> nodes) {
         String revision = nodes.get(0)
                 .etcdctl("put", "last", "yes", "--write-out=json")

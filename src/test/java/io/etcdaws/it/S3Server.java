@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 
-/** An S3 server that checks signatures and checksums: SeaweedFS, a process that ends with this one. */
+/** An S3 server that checks signatures and checksums: SeaweedFS, a process that exits with this one. */
 final class S3Server {
     /** Its objects cannot be deleted for a day: deleting one only hides it. */
     static final String BUCKET = "backups";
@@ -24,7 +24,7 @@ final class S3Server {
 
     private static final int PORT = 8333;
 
-    /** One that no node has, so that the server's many ports are free. */
+    /** No node has this address, so the server's many ports are free. */
     private static final String ADDRESS = Tools.network() + "255.1";
 
     static final String URL = "http://" + ADDRESS + ":" + PORT;

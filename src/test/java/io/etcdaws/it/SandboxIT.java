@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sandbox from its command line, with real etcds: what it shows, how it ends, and that nothing is left. */
+/** Runs the sandbox from its command line with real etcd, and checks its output, exit and cleanup. */
 class SandboxIT {
-    /** A machine with much else to do takes minutes for what is done in seconds. */
+    /** Steps that normally take seconds can take minutes on a busy machine. */
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
     @TempDir
@@ -70,7 +70,7 @@ class SandboxIT {
         assertNothingIsLeft();
     }
 
-    /** In a temporary directory of its own, by which all that it starts can be told. */
+    /** Starts the sandbox in its own temporary directory, which identifies all of its processes. */
     private Running start(String... arguments) {
         List<String> command = new ArrayList<>(command());
         command.addAll(List.of("--etcd", Etcd.V3_5.binary("etcd")));
@@ -79,7 +79,7 @@ class SandboxIT {
     }
 
     private List<String> command() {
-        // Whoever runs the tests in the background has all their processes ignore SIGINT.
+        // If the tests run in the background, their processes ignore SIGINT by default.
         List<String> command = new ArrayList<>(
                 List.of("env", "--default-signal=INT", "JVM_OPTIONS=-Xmx256m -Djava.io.tmpdir=" + temporary()));
         command.addAll(Tools.runJar());

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What tests of the periodic mode share that follow each other on one live group, as what they test does in a group's life:
- * each finds it converged and leaves it so. To form a group costs more than most of what is tested.
+ * Base class for tests of periodic mode that share one live group. Each test starts and finishes with a converged
+ * group. They share it because forming a group takes longer than most tests.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SharedGroupTest {

@@ -71,7 +71,7 @@ class SnapshotIT extends WholeProgramTest {
         return bytes;
     }
 
-    /** Etcd 3.4 has no etcdutl. The deployment tests do so with 3.7. */
+    /** etcd 3.4 has no etcdutl. The deployment tests cover 3.7. */
     @Test
     void savesListsAndVerifiesASnapshotWithTheSmallHeapThatTheLauncherAllows() {
         LabNode node = usingServer(groupOf(1, Etcd.V3_4).serving().node(0), "saved");

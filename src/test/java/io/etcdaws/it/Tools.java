@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The tools that {@code scripts/lab/setup} has put in place, as its output names them. */
+/** Locates the tools that {@code scripts/lab/setup} installs, using the variables that it prints. */
 final class Tools {
     private Tools() {}
 
@@ -30,7 +30,7 @@ final class Tools {
         return "127." + (Integer.parseInt(property("lab.network")) + Integer.parseInt(property("lab.fork"))) + ".";
     }
 
-    /** The packed jar, which is what is tested. */
+    /** The packed jar under test. */
     static Path jar() {
         return existing(Path.of("target", "etcd-aws.jar").toAbsolutePath());
     }
@@ -40,7 +40,7 @@ final class Tools {
         return existing(Path.of(property("lab.java.home"))).toString();
     }
 
-    /** The command that runs the jar as it is run on a node, by its launcher with the archive of its classes. */
+    /** The command that runs the jar as on a node: with its launcher and class archive. */
     static List<String> runJar() {
         return List.of(
                 "env",
@@ -56,7 +56,7 @@ final class Tools {
         return List.of(Path.of(javaHome(), "bin", "java").toString(), "-jar", jar().toString());
     }
 
-    /** A variable that the set-up gives; a test without its tools is a failure, never skipped. */
+    /** Reads a variable from the setup script. A test without its tools fails; it is never skipped. */
     static String required(String variable) {
         String value = System.getenv(variable);
         if (value == null || value.isEmpty()) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What all tests of the whole program share: a group of their own. */
+/** Base class for tests of the whole program. Each test has its own group. */
 abstract class WholeProgramTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory = Path.of("unset");
@@ -54,7 +54,7 @@ abstract class WholeProgramTest {
         assertFalse(Files.exists(node.peersFile()));
     }
 
-    /** Checks how a run ended, and that it said this to the operator. */
+    /** Checks a run's exit code and its message on standard error. */
     static void assertEnds(int exitCode, String said, Result result) {
         assertEquals(exitCode, result.exitCode(), result::toString);
         assertTrue(result.stderr().contains(said), () -> "'" + said + "' was not said: " + result);

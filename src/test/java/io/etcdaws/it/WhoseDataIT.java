@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whose data is on a node's disk decides whether etcd starts with it, and whether a new cluster may form beside it. */
+/** The owner of a node's data determines whether etcd starts with it, and whether a new cluster may form. */
 class WhoseDataIT extends WholeProgramTest {
     @Test
     void aWholeGroupThatRebootsGoesOnEvenWhereItsDataCannotBeSeen() {
@@ -46,7 +46,7 @@ class WhoseDataIT extends WholeProgramTest {
         assertWaits("to report its version", three.node(1).knowingItsData());
     }
 
-    /** From 3.6 on a restored member tells its cluster's version, without which no etcd can join. */
+    /** Since 3.6, a restored member reports its cluster version, which another etcd requires to join. */
     @Test
     void aRestoredClusterThatHasNoQuorumYetIsJoinedWhereItTellsItsVersion() {
         LabGroup three = groupOf(3, Etcd.V3_6);
@@ -139,14 +139,14 @@ class WhoseDataIT extends WholeProgramTest {
 
         assertEnds(7, refusal, copy.run("--once"));
 
-        // An image of a volume may lack the note that says whose data it is. Then the cluster knows.
+        // A volume image may lack the note that names the data's owner. The cluster then identifies the copy.
         Files.delete(copy.dataDirectory().resolve("etcd-aws-instance"));
         original.startEtcd();
         LabGroup.awaitHealthy(List.of(original));
         assertEnds(7, refusal, copy.run("--once"));
     }
 
-    /** etcd creates its database before its write-ahead log. If it ends in between, it has never been a member. */
+    /** etcd creates its database before its write-ahead log. If it exits in between, it has never been a member. */
     @Test
     void whatAnEtcdLeavesThatEndedInItsFirstStartIsNoData() {
         LabGroup one = groupOf(1, Etcd.V3_6);

@@ -29,7 +29,7 @@ final class Writer implements AutoCloseable {
     private volatile long longestSilenceNanos;
     private volatile long lastAcknowledgedNanos;
 
-    /** Begins to write to any of the nodes that are there at each moment. */
+    /** Starts writing through any of the current nodes. */
     Writer(Supplier<List<LabNode>> nodes) {
         this.nodes = nodes;
         thread.setDaemon(true);
@@ -47,7 +47,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** The same key is written again elsewhere if its outcome is not known: it has the same value. */
+    /** A write with an unknown outcome is safe to retry on another node, because the value is the same. */
     private boolean put(String key, int next) {
         List<LabNode> there = nodes.get();
         if (there.isEmpty()) {
@@ -78,12 +78,12 @@ final class Writer implements AutoCloseable {
         return Duration.ofNanos(longestSilenceNanos);
     }
 
-    /** Measures that time anew. */
+    /** Resets {@link #longestSilence}. */
     void forgetSilence() {
         longestSilenceNanos = 0;
     }
 
-    /** Acknowledged writes that cannot be read now: there must be none. Wants a cluster with quorum. */
+    /** The acknowledged writes that cannot be read now; there must be none. Requires a cluster with quorum. */
     Set<String> lost() {
         Set<String> lost = new TreeSet<>(acknowledged);
         String from = PREFIX;
@@ -122,7 +122,7 @@ final class Writer implements AutoCloseable {
         throw new AssertionError("no member could be read through a quorum");
     }
 
-    /** Writes no more; what was begun is finished or given up. */
+    /** Stops writing, and waits until the current write completes or fails. */
     @Override
     public void close() {
         over = true;

@@ -173,7 +173,7 @@ class ManagementServerTest {
         return answers.substring(0, Math.min(12, answers.length()));
     }
 
-    /** What the server answers before it closes the connection. */
+    /** Returns everything that the server sends before it closes the connection. */
     private String answers(String requests) throws IOException {
         try (Socket socket =
                 new Socket(server.address().getAddress(), server.address().getPort())) {

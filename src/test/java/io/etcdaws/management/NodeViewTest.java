@@ -54,7 +54,7 @@ class NodeViewTest {
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(Sights.failed(2));
 
-        // Whether that node still does not serve is not known any more.
+        // After a failed round, it is unknown whether that node is still down.
         List<Problem> problems = view().problems();
         assertEquals(new Problem("one zone", "use two"), problems.get(0));
         assertTrue(problems.get(1).text().endsWith("AWS did not answer"), problems::toString);

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads Prometheus's text format (0.0.4) as strictly as it is written down: every metric has its help and its type before its
- * samples, all of them stand together, no sample comes twice, counters end in {@code _total}, buckets are cumulative and end
- * with {@code +Inf}, and the last line ends.
+ * A strict parser for Prometheus's text format (0.0.4). Each metric must have its help and type before its samples,
+ * which must be adjacent and unique. Counters must end in {@code _total}. Buckets must be cumulative and end with
+ * {@code +Inf}. The text must end with a newline.
  */
 final class PrometheusText {
     private static final Pattern METRIC = Pattern.compile(

@@ -38,8 +38,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What rounds told in tests. Of the three members of {@link #healthy} the third is silent, and a learner at 10.0.0.4 has not
- * started. This node is the first, and leads.
+ * Sample rounds for tests. In {@link #healthy}, the third of three members is silent, and a learner at 10.0.0.4 has not
+ * started. This node is the first member and the leader.
  */
 final class Sights {
     static final List<Member> MEMBERS = List.of(
@@ -50,7 +50,7 @@ final class Sights {
 
     private Sights() {}
 
-    /** The removal of member 3 was tried, and ended like this. */
+    /** The audit record of an attempt to remove member 3. */
     static Audit audit(ChangeOutcome outcome) {
         ClusterView view = new ClusterView(CLUSTER, MEMBERS, Optional.empty(), Map.of(), Set.of());
         return new Audit(
@@ -114,7 +114,7 @@ final class Sights {
         return new Decision.Refuse("start the others", reason(Rule.WAIT_FOR_QUORUM));
     }
 
-    /** A round of two seconds that saw this and decided that, with a pause of 30 s after it. One that refuses has failed. */
+    /** A round of two seconds, followed by a pause of 30 s. A refusal counts as a failed round. */
     static Round round(long number, Observation seen, Decision decided, Condition... conditions) {
         boolean converged = decided instanceof Decision.Converged;
         return new Round(
@@ -131,7 +131,7 @@ final class Sights {
                 Duration.ofSeconds(30));
     }
 
-    /** A round that came to nothing, since AWS did not answer. */
+    /** A round that failed because AWS did not answer. */
     static Round failed(long number) {
         return new Round(
                 number,

@@ -116,7 +116,7 @@ class StatusTest {
         assertEquals("c1", DecisionJson.of(mark).get("mark").getAsString());
     }
 
-    /** What the status says at a place such as {@code history.0.startedAt}; nothing if there is no such place. */
+    /** The status value at a path such as {@code history.0.startedAt}; empty if the path does not exist. */
     private String at(String place) {
         JsonElement found = JsonParser.parseString(status.toJson());
         for (String step : place.split("\\.", -1)) {

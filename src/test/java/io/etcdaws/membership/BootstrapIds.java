@@ -3,7 +3,7 @@ package io.etcdaws.membership;
 import java.util.Collection;
 import java.util.List;
 
-/** etcd's ids of a first list, for models of etcd in other packages' tests. */
+/** Exposes the ids of an initial cluster to etcd models in other test packages. */
 public final class BootstrapIds {
     private BootstrapIds() {}
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A cluster of three that is as it should be, but for one thing at a time. */
+/** Starts from a healthy cluster of three and breaks one thing at a time. */
 class CheckupTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
     private static final SnapshotId NEWEST =
@@ -47,7 +47,7 @@ class CheckupTest {
                         "c voter version 3.6.7, InService running zone=c");
     }
 
-    /** The checks that fail, with the first words of what corrects them. */
+    /** The failing checks, each with the first words of its fix. */
     private List<String> failing(Scene scene) {
         Facts facts = new Facts(
                 NOW,

@@ -17,7 +17,7 @@ import io.etcdaws.membership.PeerState.Silent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whose member list is believed. */
+/** Tests which member list is trusted. */
 class ClusterFinderTest {
     private final Scene scene = Scene.of("d").instances("a", "b", "c").members("a", "b", "c");
 

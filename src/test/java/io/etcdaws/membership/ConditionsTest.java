@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each condition, where it is and where it is not; the scene that they start from has none. */
+/** Tests when each condition is reported. The base scene has no conditions. */
 class ConditionsTest {
     private static final String A = "a leader, InService running zone=a";
     private static final String B = "b voter, InService running zone=b";

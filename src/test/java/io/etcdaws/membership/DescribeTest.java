@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What people are told of what was seen. */
+/** Tests how observations are described to operators. */
 class DescribeTest {
     @ParameterizedTest
     @CsvSource({

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the rules' scenarios leave open of forming a cluster: where exactly the margins end. */
+/** Tests the exact limits of the margins for forming a cluster, which the scenarios do not cover. */
 class FormingTest {
     /** The stable margin is 5 s. */
     @ParameterizedTest

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Spells a decision for comparison. */
+/** Formats a decision for comparison. */
 final class Golden {
     private Golden() {}
 
-    /** What kind of decision it is, such as {@code write new} or {@code wait for others}. */
+    /** The kind of decision, such as {@code write new} or {@code wait for others}. */
     static String kind(Decision decision) {
         if (decision instanceof WritePeersFile write) {
             return write.content().proxy()
@@ -48,7 +48,7 @@ final class Golden {
         return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
     }
 
-    /** The content that the file is given, if the decision has one. */
+    /** The content of the peers file, if the decision has any. */
     static Optional<InitialCluster> content(Decision decision) {
         if (decision instanceof WritePeersFile write) {
             return Optional.of(write.content());
@@ -64,7 +64,7 @@ final class Golden {
                 .toList();
     }
 
-    /** What is decided, with the letter of each member that it is about; see {@link Lines}. */
+    /** Formats a decision, with members as letters; see {@link Lines}. */
     static String decision(Decision decision) {
         if (decision instanceof ChangeMembership change) {
             return change(change.change());
@@ -99,7 +99,7 @@ final class Golden {
         return String.valueOf((char) ('a' + id.value() - 1));
     }
 
-    /** All that people are told. */
+    /** All the text that a decision shows to operators. */
     static String told(Decision decision) {
         List<String> told = new ArrayList<>();
         told.add(decision.reason().why());

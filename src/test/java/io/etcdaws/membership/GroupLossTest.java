@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rule 7b: what confirms that a group has lost instances. */
+/** Tests how a group's loss of instances is confirmed. */
 class GroupLossTest {
     private static final Policy POLICY = Scene.of("a").policy();
 
@@ -20,10 +20,10 @@ class GroupLossTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Over for good: one look-up.
+        // Terminal states need one look-up.
         "b terminated outside 0s 1, true",
         "b shutting-down outside 0s 1, true",
-        // Anything else: the same for ten seconds, in two look-ups.
+        // Other states must last ten seconds and two look-ups.
         "b not-found outside 10s 2, true",
         "b not-found outside 9s 2, false",
         "b not-found outside 1h 1, false",
@@ -41,7 +41,7 @@ class GroupLossTest {
         assertTrue(GroupLoss.confirmed(Map.of(), POLICY));
     }
 
-    /** Three of five are there, and the leader knows of two dead. */
+    /** A group of three has lost two instances, and neither loss is confirmed. */
     private static Scene scene() {
         return Scene.of("a")
                 .nodes("a leader")

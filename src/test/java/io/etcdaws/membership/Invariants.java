@@ -44,14 +44,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What must hold of every decision in every world. Worked out anew from what was seen, with none of the helpers that the
+ * Properties of every decision in every world. They are computed from the observation, without the helpers that the
  * rules use.
  */
 enum Invariants {
     NOBODY_IS_REMOVED_WHO_SERVES_REJECTS_OR_HOLDS_DATA {
         @Override
         boolean holds(World world, Decision decision) {
-            // A node that is told of its end removes itself, and a learner that expires has no vote to lose.
+            // A node with a notice removes itself, and a stuck learner has no vote to lose.
             if (decision.reason().rule() == Rule.LEAVE_CLUSTER
                     || decision.reason().rule() == Rule.REMOVE_STUCK_LEARNER) {
                 return true;
@@ -240,7 +240,7 @@ enum Invariants {
         }
 
         private boolean withoutProgress(Member learner, World world) {
-            return !inStep(learner, world)
+            return !hasCaughtUp(learner, world)
                     && Optional.ofNullable(world.observation()
                                     .continuity()
                                     .learnersIdleSince()
@@ -317,7 +317,7 @@ enum Invariants {
                     || affected(decision).isEmpty()
                     || affected(decision)
                             .filter(Member::learner)
-                            .filter(learner -> inStep(learner, world))
+                            .filter(learner -> hasCaughtUp(learner, world))
                             .filter(learner -> expected(world).stream()
                                     .anyMatch(instance -> instance.id().value().equals(learner.name())))
                             .isPresent();
@@ -338,14 +338,14 @@ enum Invariants {
                     world.observation().peers().get(update.peerUrl().host()) instanceof Serving serving
                             && serving.self().equals(update.member().id())
                             && serving.cluster().equals(basis(decision));
-            // Of one or two voters the others are no quorum, so that nothing but the host may change.
+            // With one or two voters the others are not a quorum, so only the host may change.
             boolean allServe = voters.size() <= 2 && serving(voters, world, decision) == voters.size();
             return !update.member().learner()
                     && answersThere
                     && (allServe || 2 * serving(others, world, decision) > voters.size());
         }
 
-        /** They keep the connections that they have, so it does not matter where they are listed. */
+        /** Members keep their open connections, so their listed address does not matter. */
         private long serving(List<Member> members, World world, Decision decision) {
             return members.stream()
                     .filter(member -> healthy(List.of(member), world, decision) == 1)
@@ -386,7 +386,7 @@ enum Invariants {
             return patient(since, world, change.basis().leader());
         }
 
-        /** Whether all who come before this node have had their time. */
+        /** Whether all nodes ranked before this one have had their turn. */
         private boolean patient(Optional<Instant> since, World world, Optional<MemberId> leader) {
             long before = world.members().stream()
                     .filter(member -> healthyHere(member, world))
@@ -534,9 +534,9 @@ enum Invariants {
                 return true;
             }
             Decision once = Decider.decide(world.observation(), oneShot(world.policy()));
-            // How a node joins is the one thing that differs: as a learner, and without promoting another.
+            // Periodic mode joins differently: as a learner, and without promoting another.
             boolean joins = once.reason().rule() == Rule.JOIN_CLUSTER;
-            // And it tells the group to go on with an instance for the warm pool.
+            // It also completes the launch of a warm pool instance.
             if (decision instanceof CompleteLifecycle && decision.reason().rule() == Rule.COMPLETE_LAUNCH) {
                 return !selfIsExpected(world);
             }
@@ -809,7 +809,7 @@ enum Invariants {
         boolean holds(World world, Decision decision) {
             Observation seen = world.observation();
             if (seen.peers().size() > 3) {
-                return true; // two others are enough to come in another order
+                return true; // two other nodes are enough to test the order
             }
             List<Map.Entry<Address, PeerState>> reversed =
                     new ArrayList<>(seen.peers().entrySet());
@@ -871,7 +871,7 @@ enum Invariants {
                         || instance.address().filter(member::isAt).isPresent());
     }
 
-    /** Whether nothing is left to do: each member is a healthy voter of an expected instance, and each of these has one. */
+    /** Whether each member is a healthy voter on an expected instance, and each expected instance has a member. */
     private static boolean converged(World world) {
         return serving(world).size() == 1
                 && world.members().stream().allMatch(member -> member.voter() && healthyHere(member, world))
@@ -879,7 +879,7 @@ enum Invariants {
                 && world.members().size() == expected(world).size();
     }
 
-    /** In the one cluster that has quorum. */
+    /** Whether the member is healthy in the only cluster that has quorum. */
     private static boolean healthyHere(Member member, World world) {
         return statesOf(member, world)
                 .anyMatch(state -> state instanceof Serving serving
@@ -888,7 +888,7 @@ enum Invariants {
                         && serving(world).equals(Set.of(serving.cluster())));
     }
 
-    /** Whether its instance has long been outside the group, while one of the group has no member. */
+    /** Whether the learner's instance has long been outside the group, while an expected instance has no member. */
     private static boolean inTheWay(Member learner, World world) {
         Sighting sighting = world.observation().sightings().get(learner.id());
         return sighting != null
@@ -899,7 +899,7 @@ enum Invariants {
                 && !expected(world).stream().allMatch(instance -> listed(instance, world));
     }
 
-    private static boolean inStep(Member learner, World world) {
+    private static boolean hasCaughtUp(Member learner, World world) {
         long leader = world.observation().peers().values().stream()
                 .filter(state -> state instanceof Serving serving && serving.leads())
                 .mapToLong(state -> ((Serving) state).index())
@@ -912,7 +912,7 @@ enum Invariants {
                         && serving.index() >= leader - 1_000);
     }
 
-    /** Whom a removal or promotion concerns, whoever is to make it. */
+    /** The member that this node or another will remove or promote. */
     private static Optional<Member> affected(Decision decision) {
         Optional<MembershipChange> change =
                 decision instanceof LeaveToOther left ? Optional.of(left.change()) : changed(decision);
@@ -940,7 +940,7 @@ enum Invariants {
         return decision instanceof ChangeMembership change ? Optional.of(change.change()) : Optional.empty();
     }
 
-    /** The change, or something that is none. */
+    /** The change, or a placeholder if there is none. */
     private static Object change(Decision decision) {
         return changed(decision).<Object>map(change -> change).orElse("none");
     }
@@ -973,7 +973,7 @@ enum Invariants {
         return member.isAt(self.address()) && !otherInstance;
     }
 
-    /** How many of these can work together. One alone may serve where nobody would look for it. */
+    /** Counts the healthy members. A sole member may serve at an address other than its listed one. */
     private static long healthy(List<Member> members, World world, Decision decision) {
         return members.stream()
                 .filter(member -> (members.size() == 1
@@ -986,7 +986,7 @@ enum Invariants {
                 .count();
     }
 
-    /** The clusters with quorum that answer at an address of the group; others are none of ours. */
+    /** The clusters with quorum that answer at an address of the group. Other clusters are foreign. */
     private static Set<ClusterId> serving(World world) {
         Observation seen = world.observation();
         Set<Address> ours = seen.group().instances().stream()

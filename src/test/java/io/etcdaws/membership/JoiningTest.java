@@ -6,16 +6,16 @@ import io.etcdaws.membership.Policy.JoinAs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rule 4, where a learner is in the way of a node that joins as one. */
+/** Tests joining as a learner while another learner exists. */
 class JoiningTest {
     @ParameterizedTest
     @CsvSource({
         "serving, serving, InService, promote d, wait for others",
-        // Not in reach of a quorum.
+        // The learner cannot reach a quorum.
         "serving, no-quorum, InService, wait for others, wait for others",
-        // It has left the group, and is removed for that.
+        // The learner has left the group, so it is removed.
         "serving, serving, running outside 1h 9, remove d, remove d",
-        // Only one of three voters is healthy: its vote would make the quorum larger.
+        // Only one of three voters is healthy, and a promotion would enlarge the quorum.
         "no-quorum, serving, InService, wait for others, wait for others"
     })
     void onlyTheOneShotModePromotesALearnerAndOnlyOneOfTheGroupThatServes(

@@ -33,7 +33,7 @@ class LearnersTest {
         // The leader was asked first, and it has written since.
         "serving index 60000, ready",
         "serving index 48999, waits",
-        // It has applied nothing yet, or does not tell.
+        // It has applied nothing yet, or does not report its index.
         "serving index 0, waits",
         "serving no-quorum index 50000, waits",
         // Another member answers there.

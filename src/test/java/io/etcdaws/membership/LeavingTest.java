@@ -13,9 +13,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule 7a, at the edges that the scenarios leave open. */
+/** Tests edge cases of leaving that the scenarios do not cover. */
 class LeavingTest {
-    /** What the first node decides after a notice. */
+    /** A scene in which the first node decides after a notice. */
     private static Scene scene(Kind notice, String... nodes) {
         return Scene.of("a").settled().mark("c1").notice(notice).nodes(nodes);
     }
@@ -100,7 +100,7 @@ class LeavingTest {
     @ParameterizedTest
     @ValueSource(strings = {"silent", "not-serving", "rejected", "no-quorum"})
     void aVoterThatIsNotHealthyReplacesNobodyAtRisk(String seen) {
-        // The three that are left would be a quorum with two.
+        // The three remaining voters would need two for a quorum.
         assertDecides(
                 "move leadership to b",
                 scene(Kind.AT_RISK, "a leader", "b voter", "c voter " + seen, "d voter")
@@ -117,7 +117,7 @@ class LeavingTest {
 
     @Test
     void aNodeAtRiskLeavesUnderTheGuardOfQuorumOnly() {
-        // One healthy voter is all that the group wants, and not enough for the two voters that would be left.
+        // One healthy voter meets the desired capacity, but is not a quorum of the two remaining voters.
         assertDecides("move leadership to b", scene(Kind.AT_RISK).desired(1).peer("c", "silent"));
     }
 

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads the one-line spellings that scenarios and tests use for what is seen; see {@code scenarios/README.md}. A letter from a to f
- * stands for a node: {@code c} is the instance i-0000000c at 10.0.0.3, and its member has the id 3.
+ * Parses the one-line notation for observations in scenarios and tests; see {@code scenarios/README.md}. A letter from
+ * a to f stands for a node: {@code c} is the instance i-0000000c at 10.0.0.3, and its member has the id 3.
  */
 final class Lines {
     private static final String CLIENT_PORT = "2379";
@@ -55,8 +55,8 @@ final class Lines {
     }
 
     /**
-     * {@code i-0000000a 10.0.0.1 InService running [alias ...] [zone=b]}; {@code -} where there is no address yet. Also {@code a
-     * InService running ...}, {@code a Standby} or {@code a}.
+     * {@code i-0000000a 10.0.0.1 InService running [alias ...] [zone=b]}; {@code -} where there is no address yet. Also
+     * {@code a InService running ...}, {@code a Standby} or {@code a}.
      */
     static Instance instance(String line) {
         String first = first(line);
@@ -85,8 +85,8 @@ final class Lines {
     }
 
     /**
-     * {@code 1 i-0000000a 10.0.0.1[,more] [learner] [never-started]}; {@code unnamed} in place of the name. Also {@code a [learner]
-     * [never-started] [unnamed]}.
+     * {@code 1 i-0000000a 10.0.0.1[,more] [learner] [never-started]}; {@code unnamed} in place of the name. Also
+     * {@code a [learner] [never-started] [unnamed]}.
      */
     static Member member(String line) {
         String first = first(line);
@@ -130,8 +130,8 @@ final class Lines {
     }
 
     /**
-     * {@code empty}, {@code unknown}, {@code holds-data} if its ids cannot be read, or {@code member 3 of c1}; then perhaps {@code
-     * written-on a}.
+     * {@code empty}, {@code unknown}, {@code holds-data} if its ids cannot be read, or {@code member 3 of c1}; then
+     * perhaps {@code written-on a}.
      */
     static DataDirectory data(String line) {
         List<String> words =
@@ -147,7 +147,9 @@ final class Lines {
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
 
-    /** {@code promote c for 20s}, {@code remove c for 20s} or {@code update c 10.0.0.9 for 20s}: a change of a member. */
+    /**
+     * {@code promote c for 20s}, {@code remove c for 20s} or {@code update c 10.0.0.9 for 20s}: a change of a member.
+     */
     static Overdue overdue(String line, List<Member> members) {
         List<String> words = words(line, 4, 5, "<promote|remove|update> <member> [address] for <duration>");
         Member member = members.stream()

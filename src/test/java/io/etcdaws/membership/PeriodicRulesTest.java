@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of the periodic rules, and cases that the scenarios leave open. */
 class PeriodicRulesTest {
-    /** What the first node decides. */
+    /** A scene in which the first node decides. */
     private static Scene scene(String... nodes) {
         return Scene.of("a").settled().mark("c1").nodes(nodes);
     }
@@ -55,12 +55,12 @@ class PeriodicRulesTest {
     @ParameterizedTest
     @CsvSource({
         "i-0000000c 10.0.0.9 InService running, as 3, correct-peer-url: update c to http://10.0.0.9:2380",
-        // Of no quorum as it sees it, and still this very member.
+        // It sees no quorum, but is still the same member.
         "i-0000000c 10.0.0.9 InService running, as 3 no-quorum, correct-peer-url: update c to http://10.0.0.9:2380",
         "i-0000000c 10.0.0.9 InService running, as 3 no-quorum cluster c2, wait-for-others: wait for others",
         "i-0000000c 10.0.0.9 InService running, silent, wait-for-others: wait for others",
         "i-0000000c 10.0.0.9 Terminating:Wait running, as 3, no-change-needed: converged",
-        // One of its names leads there.
+        // The listed address is an alias of the instance.
         "i-0000000c 10.0.0.9 InService running 10.0.0.3, as 3, no-change-needed: converged"
     })
     void aPeerUrlIsCorrectedWhereTheMemberItselfAnswersAtItsInstance(String instance, String seen, String decided) {
@@ -69,7 +69,7 @@ class PeriodicRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        // It leads to its instance under one of two URLs.
+        // One of its two URLs points to its instance.
         "'3 i-0000000c 10.0.0.3,10.0.0.9', no-change-needed: converged",
         // Another member has the URL.
         "'c, 9 i-0000000f 10.0.0.9 learner', wait-for-others: wait for others",

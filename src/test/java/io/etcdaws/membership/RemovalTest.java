@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Member 3 of three, whose others serve, under every guard of rule 6. */
+/** Tests each guard against removing member 3 of three, while the other two serve. */
 class RemovalTest {
     private final Scene scene = Scene.of("d").nodes("a leader", "b voter", "c voter silent, outside", "d unasked");
 
@@ -31,7 +31,7 @@ class RemovalTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Over for good: one read is enough.
+        // Terminal states need one read.
         "c terminated outside 0s 1, remove",
         "c shutting-down in-group 0s 1, remove",
         // Not known to EC2: two reads over ten seconds.
@@ -91,7 +91,7 @@ class RemovalTest {
         "holds-data, stays",
         "holds-data cluster c2, stays",
         "forming, stays",
-        // Another member answers there: this one does not.
+        // Another member answers at its address, so this one is dark.
         "serving as 9, remove"
     })
     void aMemberWhoseEtcdMayRunStaysThoughItsInstanceIsSaidToBeTerminated(String state, String verdict) {
@@ -117,7 +117,7 @@ class RemovalTest {
         "- not-found outside 10s 2, wait for time",
         "- not-found outside 59s 9, wait for time",
         "- not-found outside 60s 2, remove",
-        // There was an instance, and it is over.
+        // Its instance is known and has terminated.
         "c terminated outside 0s 1, remove",
         "c running in-group 24h 999, stays"
     })

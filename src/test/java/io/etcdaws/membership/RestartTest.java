@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RestartTest {
-    /** The data may be a copy, so they are only in use if the etcd on this node serves as their member. */
+    /** The data may be a copy, so it is only in use if this node's etcd serves as its member. */
     @ParameterizedTest
     @CsvSource({"serving, 1, true", "serving, 2, false", "not-serving, 1, false", "forming, 1, false"})
     void knowsWhichDataAreInUse(String here, long member, boolean inUse) {

@@ -220,7 +220,7 @@ class RestoringTest {
     void theMarkOfALargeGroupFitsIntoATag() {
         ClusterMark mark = ClusterMark.parse("restoring ffffffffffffffff on i-0123456789abcdef0 replaces "
                 + "f".repeat(16) + " " + "e".repeat(16) + " " + "d".repeat(16));
-        // One after another, more of them confirm and are replaced than a tag could hold.
+        // Over time, more instances confirm and are replaced than fit in a tag.
         for (int first = 1; first <= 9; first++) {
             String[] instances = IntStream.range(first, first + 8)
                     .mapToObj(node -> "i-0123456789abcde%02x 10.0.1.%d InService running".formatted(node, node))

@@ -45,7 +45,9 @@ class RetentionTest {
         assertEquals(Set.of(), Retention.expired(kept));
     }
 
-    /** Regular snapshots over 70 days, with pauses in which all backups fail, pruned after each one as the program does. */
+    /**
+     * Regular snapshots over 70 days, with pauses in which all backups fail, pruned after each one as the program does.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void keepsWhatIsPromised(long seed) {
@@ -65,7 +67,7 @@ class RetentionTest {
             kept.add(next);
             kept.removeAll(Retention.expired(kept));
             if (random.nextInt(20) > 0) {
-                continue; // looking takes longer than deciding
+                continue; // checking is slower than pruning
             }
 
             assertKeepsLast(ever, kept, next.at(), Duration.ofDays(1), SnapshotId::at);

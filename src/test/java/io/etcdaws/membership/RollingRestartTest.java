@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Three voters, of which the first one's node decides. */
+/** Three voters. The first node decides. */
 class RollingRestartTest {
     private static Scene healthy() {
         return DefragmentationTest.scene("", "", "");

@@ -18,26 +18,26 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A file of {@code src/test/resources/scenarios}: what one node sees, and what it must decide.
+ * A file in {@code src/test/resources/scenarios}: one node's observation and the expected decision.
  *
- * @param title what must hold, as a sentence
- * @param scene what is seen
- * @param expected what must be decided
+ * @param title the expected behavior, as a sentence
+ * @param scene the observation and policy
+ * @param expected the expected decision
  */
 record Scenario(String title, Scene scene, Expected expected) {
     /**
      * The golden decision.
      *
-     * @param decision as {@link Golden#decision} spells it
+     * @param decision as {@link Golden#decision} formats it
      * @param rule the rule's name
      * @param file the file's entries, sorted by name; empty if none is written
-     * @param reason a part of what people are told
+     * @param reason a part of the text shown to operators
      */
     record Expected(String decision, String rule, List<String> file, String reason) {}
 
     private static final Set<String> OTHER_KEYS = Set.of("title", "why", "self", "decision", "rule", "file", "reason");
 
-    /** What each key of a file means for the scene. A list is read one by one, and so is a map, as {@code name value}. */
+    /** Applies each key to the scene. Lists and maps are read entry by entry, maps as {@code name value}. */
     private static final Map<String, BiConsumer<Scene, String>> KEYS = Map.ofEntries(
             entry("nodes", Scene::nodes),
             entry("data", (scene, line) -> scene.data(Lines.data(line))),
@@ -98,7 +98,7 @@ record Scenario(String title, Scene scene, Expected expected) {
         return Enum.valueOf(type, line.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    /** Reads a scenario; what is wrong with it is said with the file's name and the key. */
+    /** Reads a scenario. Errors name the file and the key. */
     static Scenario read(File file) {
         try {
             Config config = ConfigFactory.parseFile(file).resolve();

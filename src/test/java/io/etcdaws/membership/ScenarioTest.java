@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every file in {@code scenarios} is decided as it says. */
+/** Checks that every file in {@code scenarios} produces its expected decision. */
 class ScenarioTest {
     private static final File FOLDER = new File("src/test/resources/scenarios");
 

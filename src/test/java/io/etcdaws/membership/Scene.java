@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * An observation and a policy in the making, in the spellings of {@link Lines}. Unless told otherwise: a group that has
- * been stable for a minute, no peers file, no mark, etcd 3.5.16 everywhere.
+ * Builds an observation and a policy from the notation of {@link Lines}. The defaults are a group that has been stable
+ * for a minute, no peers file, no mark, and etcd 3.5.16.
  */
 final class Scene {
     static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
@@ -66,14 +66,14 @@ final class Scene {
         lists.put("members", List.of());
     }
 
-    /** Of the node that decides, such as {@code a}. */
+    /** Starts a scene for the node that decides, such as {@code a}. */
     static Scene of(String node) {
         return new Scene(Lines.node(node));
     }
 
     /**
-     * Nodes: the letter, what its etcd is and does, and after a comma what AWS says of its instance. For example {@code a leader},
-     * {@code b learner silent} or {@code c voter, Terminating:Wait}.
+     * Adds nodes. Each line has a letter, the state of etcd and, after a comma, the state of the instance. For example
+     * {@code a leader}, {@code b learner silent} or {@code c voter, Terminating:Wait}.
      */
     Scene nodes(String... lines) {
         for (String line : lines) {
@@ -151,13 +151,15 @@ final class Scene {
         return this;
     }
 
-    /** The id of the cluster whose members are listed, or {@code bootstrapped}: the one that their URLs give at a bootstrap. */
+    /**
+     * The id of the cluster whose members are listed, or {@code bootstrapped}: the one that their URLs give at a
+     * bootstrap.
+     */
     Scene cluster(String id) {
         cluster = id.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(id));
         return this;
     }
 
-    /** One more member. */
     Scene member(String line) {
         List<Member> more = new ArrayList<>(namedList("members"));
         more.add(Lines.member(line));
@@ -165,12 +167,15 @@ final class Scene {
         return this;
     }
 
-    /** All members. */
+    /** Replaces the member list. */
     Scene members(String... lines) {
         return list("members", String.join(", ", lines));
     }
 
-    /** Another list that a peer can tell, such as {@code a, b learner}: {@code serving list NAME}, {@code forming list NAME}. */
+    /**
+     * Defines another member list, such as {@code a, b learner}. A peer reports it with {@code serving list NAME} or
+     * {@code forming list NAME}.
+     */
     Scene list(String name, String members) {
         lists.put(
                 name,
@@ -181,7 +186,7 @@ final class Scene {
         return this;
     }
 
-    /** What is seen at an address, such as {@code serving leader}. */
+    /** Sets the probe result for an address, such as {@code serving leader}. */
     Scene peer(String address, String seen) {
         peers.put(Lines.address(address), seen);
         return this;
@@ -212,19 +217,19 @@ final class Scene {
         return this;
     }
 
-    /** Of the one-shot mode, which is the default. */
+    /** Selects one-shot mode, the default. */
     Scene once() {
         periodic = false;
         return this;
     }
 
-    /** Of the periodic mode, before this process has put the file in place. */
+    /** Selects periodic mode, before it has settled. */
     Scene periodic() {
         periodic = true;
         return this;
     }
 
-    /** Of the periodic mode, after this process has put the file in place. */
+    /** Selects periodic mode, after it has settled. */
     Scene settled() {
         settled = true;
         return periodic().peersFile();
@@ -235,7 +240,7 @@ final class Scene {
         return this;
     }
 
-    /** The notice has been there for so long. */
+    /** Sets the age of the notice. */
     Scene noticed(Duration lasting) {
         noticedAt = NOW.minus(lasting);
         return this;
@@ -259,7 +264,7 @@ final class Scene {
         return this;
     }
 
-    /** Nothing has been left to do but to record the mark for so long. */
+    /** Sets how long writing the mark has been the only remaining task. */
     Scene unmarked(Duration lasting) {
         unmarkedSince = Optional.of(NOW.minus(lasting));
         return this;
@@ -344,7 +349,7 @@ final class Scene {
                 handedOver);
     }
 
-    /** A member whose instance the group holds has been seen there for an hour. */
+    /** By default, a member's instance in the group has been seen there for an hour. */
     private static Optional<Sighting> usual(Member member, Group group) {
         return group.behind(member)
                 .map(held -> new Sighting(
@@ -399,7 +404,7 @@ final class Scene {
                 words.take("v2") ? Api.V2 : Api.V3);
     }
 
-    /** Such as {@code database 1000/400}, in megabytes: the size of the file, and how much of it is in use. */
+    /** Parses the file size and the used size in megabytes, such as {@code database 1000/400}. */
     private static Database database(Words words) {
         boolean noSpace = words.take("no-space");
         boolean corrupt = words.take("corrupt");
@@ -480,7 +485,7 @@ final class Scene {
                 return Optional.empty();
             }
             if (at + 1 == left.size()) {
-                throw new IllegalArgumentException("'" + key + "' wants a value");
+                throw new IllegalArgumentException("'" + key + "' requires a value");
             }
             left.remove(at);
             return Optional.of(left.remove(at));

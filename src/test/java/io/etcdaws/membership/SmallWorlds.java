@@ -23,13 +23,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * All small worlds: up to five instances, and everything that can be seen of each, whether it fits together or not. The
- * others are interchangeable, so that each choice of them is made once, whatever its order.
+ * Generates all small worlds: up to five instances in every observable state, even inconsistent ones. The other
+ * instances are interchangeable, so each combination appears in only one order.
  */
 final class SmallWorlds {
     private static final Instant NOW = Scene.NOW;
     private static final ClusterId OTHER_CLUSTER = new ClusterId(0xc2);
-    /** This node is in the middle, so that members with lower and with higher ids are its others. */
+    /** This node is in the middle, so that other members have both lower and higher ids. */
     private static final int SELF = 3;
 
     private static final int[] OTHERS = {1, 2, 4, 5};
@@ -39,10 +39,10 @@ final class SmallWorlds {
     /**
      * A world.
      *
-     * @param members the list that everybody tells in the cluster that has quorum, if one has
+     * @param members the member list of the cluster that has quorum, if there is one
      */
     record World(Observation observation, Policy policy, List<Member> members) {
-        /** The same some rounds later, with a change that is still due. */
+        /** This world some rounds later, with a change that is still due. */
         World overdue(MembershipChange change, Duration lasting) {
             Continuity now = observation.continuity();
             Continuity later = new Continuity(
@@ -61,7 +61,7 @@ final class SmallWorlds {
         }
     }
 
-    /** What a probe sees. */
+    /** The result of a probe. */
     enum Seen {
         LEADS,
         SERVES,
@@ -69,7 +69,7 @@ final class SmallWorlds {
         LEARNER,
         /** A learner that is behind, and makes progress. */
         CATCHES_UP,
-        /** A learner that is behind, and makes none. */
+        /** A learner that is behind, and makes no progress. */
         LAGS,
         OTHER_CLUSTER,
         HOLDS_DATA,
@@ -98,7 +98,7 @@ final class SmallWorlds {
         }
     }
 
-    /** What is known of the instance behind a member. */
+    /** The sighting of a member's instance. */
     enum Fate {
         FINE,
         TERMINATED,
@@ -110,7 +110,7 @@ final class SmallWorlds {
         NEVER_WAS
     }
 
-    /** What the group says of an instance. */
+    /** The state of an instance in the group. */
     enum Place {
         IN_SERVICE,
         LAUNCHING,
@@ -135,7 +135,7 @@ final class SmallWorlds {
         PROXY
     }
 
-    /** Which program runs, and what it knows beyond this look. */
+    /** The program's mode and its memory of earlier rounds. */
     enum Mode {
         ONE_SHOT,
         /** The periodic mode, before it has put the file in place. */
@@ -145,9 +145,9 @@ final class SmallWorlds {
         MISMARKED,
         ENDING,
         ENDING_EARLY,
-        /** In a group that is to have no instance. */
+        /** In a group whose desired capacity is 0. */
         TAKEN_DOWN,
-        /** In a group that wants one instance less than it has. */
+        /** In a group that has one instance more than its desired capacity. */
         AT_RISK,
         /** After it has handed over its leadership. */
         STILL_AT_RISK,
@@ -179,7 +179,7 @@ final class SmallWorlds {
             Setup setup,
             Mode mode) {}
 
-    /** Makes every world, and says how many there are. */
+    /** Checks every world and returns their number. */
     static long each(Consumer<World> check) {
         List<Other> all = others(BOOT_SEEN, BOOT_LISTED, Fate.values(), BOOT_PLACES);
         List<Other> key = keyOthers();
@@ -202,7 +202,7 @@ final class SmallWorlds {
                 + eachOfPeriodicMode(check);
     }
 
-    /** Worlds in which a program that stays has a cluster to keep. */
+    /** Checks the worlds in which periodic mode maintains a cluster. */
     private static long eachOfPeriodicMode(Consumer<World> check) {
         List<Other> all = periodicOthers();
         List<Other> few = all.stream()
@@ -275,7 +275,7 @@ final class SmallWorlds {
                 .toList();
     }
 
-    /** How a node stands to the cluster that it is to keep. */
+    /** How the cluster lists a node, and the node's probe result. */
     private record Stand(Listed listed, Seen seen) {}
 
     private static List<Own> periodicOwns(boolean large) {
@@ -364,7 +364,7 @@ final class SmallWorlds {
             for (Listed list : listed) {
                 for (Fate fate : fates) {
                     for (Place place : places) {
-                        // Nobody looks for the instance of a member that is not listed.
+                        // Only the instances of listed members are looked up.
                         if (list != Listed.NOT || fate == Fate.FINE) {
                             others.add(new Other(see, list, fate, place));
                         }
@@ -400,7 +400,7 @@ final class SmallWorlds {
                 .toList();
     }
 
-    /** How much is varied of this node. */
+    /** How many variants of this node are generated. */
     private enum Size {
         FULL,
         LARGE,
@@ -442,7 +442,7 @@ final class SmallWorlds {
         return owns;
     }
 
-    /** The operator's word matters only where there is a mark, and to a proxy little matters of itself. */
+    /** Forcing a new cluster only matters with a mark, and a proxy's own state hardly matters. */
     private static boolean matters(DataDirectory data, boolean mark, Setup setup) {
         return switch (setup) {
             case FORCE -> mark;
@@ -571,7 +571,7 @@ final class SmallWorlds {
                 own.mode() == Mode.STILL_AT_RISK);
     }
 
-    /** A cluster that answers nowhere in the group is none of its own. */
+    /** A cluster that answers at no address of the group is foreign. */
     private static List<Member> ofTheOneWithQuorum(
             Map<Address, PeerState> peers, List<Instance> instances, List<Member> members) {
         List<PeerState> inGroup = Stream.concat(
@@ -639,7 +639,7 @@ final class SmallWorlds {
         return switch (fate) {
             case FINE -> new Sighting(instance, InstanceState.RUNNING, true, long_, NOW, 99);
             case TERMINATED -> Sighting.once(instance, InstanceState.TERMINATED, false, NOW);
-            // By now it is long enough ago; from read to read it was not.
+            // The first read is old enough, but the two reads are too close together.
             case UNKNOWN_SHORTLY ->
                 new Sighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
             case UNKNOWN_LONG -> new Sighting(instance, InstanceState.NOT_FOUND, false, long_, NOW, 99);
@@ -696,7 +696,7 @@ final class SmallWorlds {
         return BootstrapId.of(members.stream().map(Member::peerUrls).toList(), "etcd-cluster");
     }
 
-    /** What those in the cluster tell of it. */
+    /** The cluster as its members report it. */
     private record Telling(ClusterId cluster, List<Member> members, boolean old) {
         private static final long IN_STEP = 50_000;
         private static final long BEHIND = 10;

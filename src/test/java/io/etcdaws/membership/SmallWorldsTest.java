@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 /** Every decision in every small world keeps every invariant. */
 @Tag("exhaustive")
 class SmallWorldsTest {
-    /** So that the worlds do not become fewer unnoticed. */
+    /** Detects an accidental drop in the number of worlds. */
     private static final long AT_LEAST = 900_000;
 
-    /** For how long others have left alone what is due: long enough for the first in rank, for the second, for all. */
+    /** How long a change is overdue: long enough for the turn of the first node, the second, and all nodes. */
     private static final List<Duration> PATIENCE =
             List.of(Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofHours(1));
 
-    /** So that no rule is left out unnoticed. */
+    /** Detects a rule that the worlds no longer reach. */
     private static final Set<String> REACHED = new TreeSet<>(Set.of(
             "identify-node wait for others",
             "continue-as-member write new",

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A dead member 5 of five voters and a learner, led by member 2: who removes it, and when. */
+/** Tests which node removes dead member 5, and when. The cluster has five voters and a learner, and member 2 leads. */
 class TurnTest {
     private static Scene scene(String self) {
         return Scene.of(self)

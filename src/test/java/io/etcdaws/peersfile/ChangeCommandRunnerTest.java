@@ -41,7 +41,7 @@ class ChangeCommandRunnerTest {
 
     @Test
     void runsOnceMoreForAllChangesThatCameMeanwhile() throws IOException {
-        // Each run begins by a line, and goes on when it is let go.
+        // Each run logs a line, then blocks until the test releases it.
         ActorRef<Command> runner =
                 runner("echo begun >> " + log() + "; while [ ! -e " + go() + " ]; do sleep 0.05; done");
         runner.tell(new Run(asker.ref()));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EtcdDataTest {
-    /** How the log of etcd 3.4.23 and 3.6.7 begins. */
+    /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7. */
     private static final String LOG =
             "040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
                     + "d9e1bef099bebae33100000e00000000000082080510e3b69ffc051a0408001000";
@@ -65,7 +65,7 @@ final class EtcdDataTest {
         new EtcdData(directory, true, Optional.empty()).claim(instance);
         assertEquals(Optional.of(instance), found(directory, true).writtenOn());
 
-        // Another member's directory in the place of this one: the note says nothing of that.
+        // The note does not apply after another member's data replaces this data.
         byte[] other = HexFormat.of().parseHex(LOG);
         other[51] ^= 1;
         Files.write(log, other);

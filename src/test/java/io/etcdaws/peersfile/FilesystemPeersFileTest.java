@@ -193,7 +193,7 @@ final class FilesystemPeersFileTest {
 
     @Test
     void namesTheFileTheCauseAndWhatToDoWhereTheKernelRefuses() {
-        // The kernel's own filesystem takes no files from anyone, root included.
+        // Not even root can create files in /proc.
         String message = assertFailure(Path.of("/proc/etcd-peers"), "cannot write the peers file /proc/etcd-peers: ");
 
         assertTrue(message.contains(". Check that"), message);

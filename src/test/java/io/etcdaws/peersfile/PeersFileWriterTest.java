@@ -100,7 +100,7 @@ final class PeersFileWriterTest {
         return new InitialCluster(State.NEW, name, List.of(new Entry(name, "http://10.0.0.1:2380")), "", false);
     }
 
-    /** Gives prepared results, and notices writes that overlap. */
+    /** Returns prepared results, and detects overlapping writes. */
     private static final class FakePeersFile implements PeersFile {
         final Queue<PeersFileWriter.Event> results = new ArrayDeque<>();
         final List<String> contents = new ArrayList<>();

@@ -9,11 +9,14 @@ import io.etcdaws.membership.Transition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What is asked of the auto scaling group, and answered by the test. */
+/** Records calls to the auto scaling group, which the test then answers. */
 final class FakeGroupActions implements GroupActions {
     private final Calls<String, String> calls = new Calls<>();
 
-    /** The answer to the next call, which must be this one: {@code record cafe}, {@code complete LAUNCHING} or {@code hold ...}. */
+    /**
+     * Asserts the next call and returns its pending answer. Examples: {@code record cafe}, {@code complete LAUNCHING},
+     * {@code hold ...}.
+     */
     CompletableFuture<String> asked(String what) {
         Calls.Call<String, String> next = calls.next();
         assertEquals(what, next.question());

@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Peers that answer a probe when the test has them answer, and nothing but probes. For a single thread. */
+/** Peers that support only probes. The test decides when they answer. Not thread-safe. */
 final class FakePeers {
     private final Map<Address, PeerState> states = new HashMap<>();
     private final Map<Address, CompletableFuture<PeerState>> waiting = new HashMap<>();
 
-    /** Whether it fails where it must not: at once when it is asked first, and later from then on. */
+    /** Whether probes fail, against their contract: the first throws, and later ones fail asynchronously. */
     boolean breaks;
 
-    /** Who was asked, in that order. */
+    /** The probed peers, in order. */
     final List<String> asked = new ArrayList<>();
 
     EtcdClient client() {
@@ -34,7 +34,7 @@ final class FakePeers {
                 });
     }
 
-    /** The peer answers so: now if it was asked already, and each time that it is asked from now on. */
+    /** Sets the peer's answer to any pending probe and to all later ones. */
     void answer(int number, PeerState state) {
         Address address = Samples.address(number);
         states.put(address, state);

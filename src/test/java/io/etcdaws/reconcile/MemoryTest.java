@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Since when things have been as they are. {@link ObservationDraftTest} shows how looks at an instance are counted. */
+/** Tests how long a state counts as unchanged. {@link ObservationDraftTest} covers how sightings are counted. */
 class MemoryTest {
     private static final MemberId MEMBER = new MemberId(3);
 

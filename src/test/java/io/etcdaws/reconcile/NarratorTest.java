@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What is told, and what is not told again. */
+/** Tests which lines are logged, and which are not repeated. */
 class NarratorTest {
     private static final Reason REASON = new Reason(Rule.START_WITH_OWN_DATA, "there are data", List.of());
     private static final String KEPT = "decided to keep the peers file: there are data (rule start-with-own-data)";

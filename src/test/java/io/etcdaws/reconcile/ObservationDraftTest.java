@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is asked of whom in a round, and what becomes of the answers. */
+/** Tests which requests a round makes, and how it uses the answers. */
 class ObservationDraftTest {
     private static final Group GROUP = group(instance(1), instance(2));
 
@@ -109,7 +109,7 @@ class ObservationDraftTest {
         assertEquals(new Endpoint(address(3), "https://10.0.0.3:4001", "http://10.0.0.3:2380"), asked);
     }
 
-    /** Neither its own etcd nor a load balancer, which may answer for another. */
+    /** Such URLs may lead to this node's own etcd or to a load balancer, where another member may answer. */
     @ParameterizedTest
     @ValueSource(
             strings = {"http://localhost:2379", "http://0.0.0.0:2379", "http://etcd.example.com:2379", "not a URL"})
@@ -299,7 +299,7 @@ class ObservationDraftTest {
         assertEquals(Duration.ofSeconds(3), stableFor(seeing(booted.memory(), 12, new NotServing())));
     }
 
-    /** A round that ended, in which the other instance of the group was seen so. */
+    /** A finished round that saw the group's other instance in this state. */
     private static ObservationDraft seeing(Memory memory, int seconds, PeerState other) {
         ObservationDraft draft = draft(Role.MEMBER, memory);
         draft.scanned(GROUP, T0.plusSeconds(seconds));

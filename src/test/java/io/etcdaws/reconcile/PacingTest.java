@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** How long the pauses between rounds are. */
 class PacingTest {
     private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
     private static final Duration INTERVAL = Duration.ofSeconds(30);

@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What periodic mode knows of earlier rounds. */
 class PeriodicMemoryTest {
     private static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
     private static final Policy POLICY = Samples.policy(Role.MEMBER, true);

@@ -45,7 +45,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
-/** How the periodic mode goes on, round after round, whatever happens. */
+/** Tests that periodic mode keeps running rounds, even after failures. */
 class PeriodicReconcilerTest extends ReconcilerFixture {
     private static final Group THREE_MARKED = marked(THREE);
     private static final Group THIRD_TERMINATED = marked(Samples.group(
@@ -58,7 +58,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
                 group.name(), group.desiredCapacity(), group.instances(), Optional.of(ClusterMark.parse("c1")));
     }
 
-    /** AWS answers to the scan of the next round. */
+    /** Advances to the next round and answers its scan. */
     private void scannedLater(Group group) {
         pass(INTERVAL);
         scanned(group);
@@ -75,7 +75,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         told(State.NEW).replyTo().tell(new PeersFileWriter.Unchanged(PATH));
     }
 
-    /** Goes through the first round, which puts the file in place, and the second, which finds all well. */
+    /** Runs two rounds: the first puts the peers file in place, and the second needs no change. */
     private ActorRef<Reconciler.Command> converged() {
         allServe();
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
@@ -221,7 +221,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         assertEquals(List.of(), outcomes);
     }
 
-    /** Right after its file was written a node's etcd starts: it must not be taken for one that has lost its data. */
+    /** etcd starts right after its peers file is written. That must not be mistaken for data loss. */
     @Test
     void anEtcdThatStartsDuringTheRoundHasNotLostItsData() {
         allServe();

@@ -49,7 +49,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** A reconciler with everybody else played by the test. */
+/** A reconciler whose collaborators are controlled by the test. */
 abstract class ReconcilerFixture {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
     static final Duration STABLE_MARGIN = Duration.ofSeconds(5);
@@ -58,7 +58,7 @@ abstract class ReconcilerFixture {
     static final int REFUSALS = 3;
     static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    /** Between rounds that wait, one after the other; the last is the longest. */
+    /** The successive pauses between rounds that wait. The last is the maximum. */
     static final List<Duration> PAUSES =
             List.of(Duration.ofMillis(100), Duration.ofMillis(150), Duration.ofMillis(225), Duration.ofMillis(300));
 
@@ -157,19 +157,19 @@ abstract class ReconcilerFixture {
         return runs.get(runs.size() - 1);
     }
 
-    /** Reads the files at once; a test may have them take longer. */
+    /** Reads the files at once. A test may override this to delay the read. */
     void execute(Runnable reading) {
         reading.run();
     }
 
-    /** Starts a run of a node that knows who it is. */
+    /** Starts a run and answers its metadata request. */
     ActorRef<Reconciler.Command> start(Mode mode) {
         ActorRef<Reconciler.Command> reconciler = spawn(mode);
         identified();
         return reconciler;
     }
 
-    /** The metadata tell the node that is asked for. */
+    /** Answers the metadata request with this node's identity. */
     void identified() {
         metadata.expectMessageClass(MetadataReader.Read.class).replyTo().tell(new MetadataReader.Identified(SELF));
     }
@@ -194,7 +194,7 @@ abstract class ReconcilerFixture {
         time.timePasses(duration);
     }
 
-    /** There is no round for exactly that long. */
+    /** Asserts that no round starts during this pause. */
     void rests(Duration pause) {
         pass(pause.minusMillis(1));
         aws.expectNoMessage(Duration.ZERO);
@@ -202,14 +202,14 @@ abstract class ReconcilerFixture {
         pass(Duration.ofMillis(1));
     }
 
-    /** The next scan's question, which must be that. */
+    /** Asserts the depth of the next scan, and answers it. */
     void scanned(Group group, Depth depth) {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(depth, scan.depth());
         scan.replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
     }
 
-    /** AWS answers to the scan of the round that has begun. */
+    /** Answers the scan of the current round. */
     void scanned(Group group) {
         aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
     }
@@ -227,7 +227,7 @@ abstract class ReconcilerFixture {
         return PAIR;
     }
 
-    /** Two others serve, led by the third, and this node is to be added. */
+    /** Two other members serve, the third node leads, and this node needs to join. */
     Group asJoiner() {
         etcd.answer(1, new NotServing());
         etcd.answer(2, serving(2, C, B));
@@ -241,7 +241,7 @@ abstract class ReconcilerFixture {
         return new Group("etcd", 2, ALONE.instances(), ALONE.clusterMark());
     }
 
-    /** Nobody else is to be, and no etcd runs: a cluster is formed once the group was seen for long enough. */
+    /** A group of one without a running etcd. A cluster forms once the group has been stable for long enough. */
     Group alone() {
         etcd.answer(1, new NotServing());
         return ALONE;
@@ -257,7 +257,7 @@ abstract class ReconcilerFixture {
         writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(new PeersFileWriter.Writable());
     }
 
-    /** The change that is asked for, once it is known that the peers file can be written. */
+    /** Confirms that the peers file is writable, and returns the change that the reconciler then requests. */
     Apply applied() {
         canBeWritten();
         return askedFor();

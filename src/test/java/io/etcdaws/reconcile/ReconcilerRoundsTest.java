@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What comes after what in a run, and after how long. */
+/** Tests the order and timing of the steps in a run. */
 class ReconcilerRoundsTest extends ReconcilerFixture {
     private static final Duration LONG = Duration.ofMinutes(1);
 
@@ -167,7 +167,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         rests(LONG);
         assertEquals(1, reads.size());
         reads.remove().run();
-        // After such a pause, it looks again.
+        // The reconciler observes again after such a long pause.
         rests(PAUSES.get(0));
         reads.remove().run();
         scanned(group);

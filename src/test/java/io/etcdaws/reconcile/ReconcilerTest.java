@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How runs go, and how they end. */
+/** Tests whole runs and their outcomes. */
 class ReconcilerTest extends ReconcilerFixture {
     @Test
     void writesThePeersFileAndIsDone() {
@@ -155,7 +155,7 @@ class ReconcilerTest extends ReconcilerFixture {
     void aPartThatStopsByItselfIsABug() {
         start();
         aws.stop();
-        // Its end is told by a thread of the actor system's own.
+        // The actor system reports the termination on its own thread.
         Awaitility.await().until(() -> !outcomes.isEmpty());
         ended(ExitCode.BUG, "stopped unexpectedly");
     }

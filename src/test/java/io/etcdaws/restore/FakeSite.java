@@ -25,8 +25,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * A group of two, in which much time passes between two looks. The other node confirms at once that it has no old data, and etcd
- * starts here as soon as it may. If it does not confirm, every second answer of AWS lacks it.
+ * A group of two, in which much time passes between observations. The other node confirms at once that it has no old
+ * data, and etcd starts here as soon as it may. If the other node does not confirm, every second answer from AWS omits
+ * it.
  */
 final class FakeSite implements Site {
     /** The cluster whose ids are in {@link #log}. */
@@ -52,7 +53,7 @@ final class FakeSite implements Site {
         this.data = data;
     }
 
-    /** How a write-ahead log begins, with other ids for each number. */
+    /** The start of a write-ahead log, with different ids for each number. */
     static byte[] log(int number) {
         byte[] log = HexFormat.of()
                 .parseHex("040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
@@ -61,7 +62,7 @@ final class FakeSite implements Site {
         return log;
     }
 
-    /** Breaks the restore off at that call from now on, once. */
+    /** Interrupts the restore once, at this call counted from now. */
     void breakAt(int call) {
         callsLeft = call;
     }

@@ -128,7 +128,7 @@ class RestoreTest {
         assertTrue(String.valueOf(failed.getMessage()).contains("i-0000000b"), failed::toString);
         assertFalse(Files.exists(data.resolve("member")));
 
-        // Meanwhile, another snapshot may only be looked at.
+        // Meanwhile, only a dry run is allowed for another snapshot.
         restore("latest", true);
         assertThrows(CommandFailed.class, () -> restore("latest", false));
         site.othersConfirm = true;
@@ -175,7 +175,7 @@ class RestoreTest {
     @Test
     void aRestoreThatAnotherNodeHasCompletedIsNotRepeated() throws Exception {
         restore(snapshot.toString(), false);
-        // So it is left if it is broken off before its end.
+        // An interrupted restore leaves these files behind.
         Files.createDirectories(data.resolve("restoring/data"));
         Files.writeString(data.resolve("restoring/request"), snapshot.toString());
 

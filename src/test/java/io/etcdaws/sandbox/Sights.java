@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Things to be seen, for tests. */
+/** Sample sandbox states for tests. */
 final class Sights {
-    /** Each round that is seen is a later one. */
+    /** Gives each sample round a higher number. */
     private static final AtomicLong ROUNDS = new AtomicLong();
 
     private Sights() {}

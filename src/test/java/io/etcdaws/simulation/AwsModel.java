@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * An auto scaling group and its instances in EC2. The group replaces what has ended, launches and terminates to reach its
- * desired capacity, and waits at lifecycle hooks. What it is like is kept for a while, since answers may be that old.
+ * Models an auto scaling group and its EC2 instances. The group launches and terminates instances to reach its desired
+ * capacity, and waits at lifecycle hooks. The model keeps recent states so that it can give stale answers.
  */
 final class AwsModel {
     static final long REMEMBERED = 30_000;
@@ -50,14 +50,14 @@ final class AwsModel {
         this.world = world;
     }
 
-    /** Begins: the group wants that many, and looks after them from now on. */
+    /** Sets the desired capacity and starts maintaining it. */
     void begin(int wanted) {
         desired = wanted;
         changed();
         lookAfter();
     }
 
-    // What there is.
+    // Queries.
 
     List<SimulatedInstance> machines() {
         return List.copyOf(machines.values());
@@ -79,7 +79,7 @@ final class AwsModel {
         return found;
     }
 
-    /** Whether something has been so of the group all the time, for so many milliseconds; there are none before the first. */
+    /** Whether the condition has held throughout the last {@code millis}. False if the history is shorter. */
     boolean everySince(long millis, Predicate<Group> so) {
         long since = world.time.now() - millis;
         Iterator<Moment> latestFirst = history.descendingIterator();
@@ -113,14 +113,14 @@ final class AwsModel {
         return mark.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
     }
 
-    // What operators and AWS do.
+    // Actions of operators and AWS.
 
     void want(int capacity) {
         desired = capacity;
         changed();
     }
 
-    /** The group neither launches nor terminates meanwhile. */
+    /** A suspended group neither launches nor terminates instances. */
     void suspend(boolean whether) {
         suspended = whether;
     }
@@ -130,7 +130,7 @@ final class AwsModel {
         changed();
     }
 
-    /** EC2 ends a machine at once. */
+    /** Terminates an instance through EC2, without waiting at a hook. */
     void terminate(SimulatedInstance machine) {
         if (machine.state.terminal()) {
             return;
@@ -196,7 +196,7 @@ final class AwsModel {
         });
     }
 
-    /** Ends a wait of a lifecycle hook; whether there was one. */
+    /** Completes a lifecycle action. Returns whether the instance was waiting at that hook. */
     boolean complete(SimulatedInstance machine, Transition transition) {
         boolean waits = waitsAt(machine, transition);
         if (waits) {
@@ -237,7 +237,7 @@ final class AwsModel {
         });
     }
 
-    /** Goes on after a hook. */
+    /** Continues after a hook. */
     private void goOn(SimulatedInstance machine) {
         if (isLeaving(machine)) {
             proceed(machine);
@@ -251,7 +251,7 @@ final class AwsModel {
         changed();
     }
 
-    // What the group does by itself.
+    // Automatic actions of the group.
 
     private void lookAfter() {
         if (!suspended) {
@@ -279,7 +279,7 @@ final class AwsModel {
         }
     }
 
-    /** The instances that count for the capacity that the group wants. */
+    /** The instances that count toward the desired capacity. */
     private List<SimulatedInstance> serving() {
         return machines.values().stream()
                 .filter(machine -> machine.inGroup && !isLeaving(machine) && !machine.lifecycle.equals("Standby"))
@@ -290,7 +290,6 @@ final class AwsModel {
         return machine.lifecycle.startsWith("Terminating");
     }
 
-    /** Launches one instance. */
     void launch() {
         launched++;
         Address address = world.plan.addressesReused() && !freed.isEmpty() ? freed.remove() : newAddress();

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** How one copy of the program reaches AWS, whose answers may be late, old, partial, or missing. */
+/** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
 final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
     private final Simulation world;
     private final Program program;
@@ -107,7 +107,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
         return new Found(byId, byAddress);
     }
 
-    /** EC2 forgets instances after they have ended, and in bad weather does not know new ones yet. */
+    /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */
     private Instance describe(SimulatedInstance machine) {
         boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.forgetful();
         boolean missed = world.weather.awsLag > 0 && world.random.nextInt(100) < 5;

@@ -3,32 +3,28 @@ package io.etcdaws.simulation;
 import java.util.List;
 
 /**
- * etcd, real or modelled, as the stories of the calibration use it. Nodes are counted from 1. Every answer is a word or two, the same
- * for both.
+ * A real or modelled etcd for the calibration stories. Nodes are numbered from 1. Both implementations return the same
+ * short answers.
  */
 interface CalibratedEtcd extends AutoCloseable {
-    /** Starts a node: {@code serves}, {@code forms} if it waits for others, or {@code ends}. */
+    /** Starts a node. Returns {@code serves}, {@code forms} if it waits for others, or {@code ends} if it exits. */
     String start(int node, String state, List<Integer> list);
 
-    /** Kills a node's process. */
     void kill(int node);
 
-    /** Takes a dead node's data away. */
+    /** Deletes a stopped node's data. */
     void wipe(int node);
 
     /** Adds a node through another: {@code done}, or a part of the refusal. */
     String add(int via, int node, boolean learner);
 
-    /** Removes a node through another. */
     String remove(int via, int node);
 
-    /** Gives a learner its vote. */
     String promote(int via, int node);
 
     /** Writes a key: {@code done} or {@code fails}. */
     String write(int via);
 
-    /** The cluster's id. */
     String cluster(int via);
 
     /** How many members are listed, and how many of them have no vote. */
@@ -37,7 +33,7 @@ interface CalibratedEtcd extends AutoCloseable {
     /** Whether a node's process runs: {@code runs} or {@code ended}. */
     String process(int node);
 
-    /** Lets so much time pass that members are believed to be connected. */
+    /** Waits until etcd considers its members connected. */
     void rest();
 
     @Override

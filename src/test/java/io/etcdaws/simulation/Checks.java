@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a member checks before it proposes a change of the membership, with its own view: {@code strict-reconfig-check}. */
+/**
+ * Models {@code strict-reconfig-check}: a member checks a membership change against its own view before proposing it.
+ */
 final class Checks {
     private final EtcdModel etcd;
     private final EtcdProcess self;
@@ -72,7 +74,7 @@ final class Checks {
         if (left.isEmpty() || started(left) < ClusterView.quorumOf(left.size())) {
             return no(Kind.NOT_NOW, "re-configuration failed due to not enough started members");
         }
-        // One that is down is no part of the quorum, and may go.
+        // A member that is down does not contribute to the quorum, so it may be removed.
         if (!member.id().equals(self.self()) && etcd.seenDown(self, member.id())) {
             return Optional.empty();
         }
@@ -85,7 +87,7 @@ final class Checks {
         if (member.voter()) {
             return no(Kind.NOT_A_LEARNER, "can only promote a learner member");
         }
-        if (!inStep(member)) {
+        if (!hasCaughtUp(member)) {
             return no(Kind.NOT_NOW, "can only promote a learner member which is in sync with leader");
         }
         return started(voters) + 1 < ClusterView.quorumOf(voters.size() + 1)
@@ -93,7 +95,7 @@ final class Checks {
                 : Optional.empty();
     }
 
-    private boolean inStep(Member learner) {
+    private boolean hasCaughtUp(Member learner) {
         return etcd.processes().stream()
                 .anyMatch(process -> process.self().equals(learner.id())
                         && etcd.reach(self, process)
@@ -108,7 +110,7 @@ final class Checks {
                 : Optional.empty();
     }
 
-    /** etcd counts whoever has a name, also where it has only been named in the first list. */
+    /** etcd counts every named member as started, even if the name only comes from the initial cluster. */
     private static long started(List<Member> members) {
         return members.stream().filter(member -> !member.name().isEmpty()).count();
     }

@@ -25,27 +25,27 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * A whole group at one moment, as coarse as it may be: what is on disks, which etcd runs, who is listed, and what each node has
- * decided and not done yet. Etcd is at rest: who has quorum serves, and its list is everybody's.
+ * A coarse model of a group at one moment: disks, running etcds, member lists and pending decisions. etcd is always in
+ * a steady state: a cluster with quorum serves, and its members share one list.
  *
- * @param nodes the group's instances, those that have ended, and spare ones that the group launches in their place
+ * @param nodes the current instances, the terminated ones, and spares to replace them
  * @param clusters the clusters that have a member somewhere, by id
  * @param mark the mark on the group
- * @param faults how many more may happen
+ * @param faults how many more faults may occur
  */
 record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optional<ClusterId> mark, int faults) {
     private static final List<Address> ADDRESSES = IntStream.range(0, 10)
             .mapToObj(number -> Address.parse("10.0.0." + number))
             .toList();
 
-    /** Where an instance is in its life. */
+    /** The lifecycle stage of an instance. */
     enum Life {
         SPARE,
         IN_GROUP,
         ENDED
     }
 
-    /** What a node has decided to do. */
+    /** An action that a node has decided on. */
     sealed interface Act {}
 
     record Write(InitialCluster content) implements Act {}
@@ -104,7 +104,7 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
             return new CoreNode(number, life, file, disk, false, settled, act);
         }
 
-        /** Its program has nothing to do, since it has settled or was started again. */
+        /** This node without a pending action, after its program has settled or restarted. */
         CoreNode idle(boolean hasSettled) {
             return new CoreNode(number, life, file, disk, running, hasSettled, Optional.empty());
         }
@@ -130,7 +130,7 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
         }
     }
 
-    /** A group of so many new instances, with as many spare ones as faults may need. */
+    /** A group of new instances, with enough spares for the faults. */
     static CoreWorld launched(int instances, int faults) {
         List<CoreNode> nodes = new ArrayList<>();
         for (int number = 1; number <= instances + faults + 1; number++) {
@@ -144,7 +144,6 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
         return nodes.get(number - 1);
     }
 
-    /** A cluster that has a member somewhere. */
     Cluster cluster(ClusterId id) {
         return Objects.requireNonNull(clusters.get(id), "a cluster without a member");
     }
@@ -195,7 +194,7 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
         return voters.stream().filter(voter -> up.contains(voter.id())).count() >= ClusterView.quorumOf(voters.size());
     }
 
-    /** The member that leads, where there is quorum: the voter of the lowest id that runs. */
+    /** The leader of a cluster with quorum: the running voter with the lowest id. */
     Optional<MemberId> leader(ClusterId id) {
         Set<MemberId> up = runningMembers(id);
         return cluster(id).voters().stream()
@@ -205,7 +204,7 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
                 .findFirst();
     }
 
-    /** Starts a node's etcd with what is on its disk; empty if it would not run. */
+    /** Starts a node's etcd from its disk. Returns empty if etcd would not start. */
     Optional<CoreWorld> started(CoreNode node) {
         if (node.life() != Life.IN_GROUP || node.running() || node.file().isEmpty()) {
             return Optional.empty();
@@ -266,7 +265,10 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
                         .atRest());
     }
 
-    /** After what follows by itself: removed members end, those without their log fail beside others, and who serves says so. */
+    /**
+     * Advances etcd to a steady state. Removed members exit, members that lost their log fail once they meet peers, and
+     * serving members are listed as started.
+     */
     CoreWorld atRest() {
         CoreWorld next = this;
         for (CoreNode node : nodes) {
@@ -317,7 +319,9 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
         return members.stream().sorted(Comparator.comparing(Member::id)).toList();
     }
 
-    /** Changes the members, where etcd does: all or nothing, by those who are listed now. */
+    /**
+     * Applies a membership change atomically. Returns empty if the cluster has no quorum or etcd rejects the change.
+     */
     Optional<CoreWorld> changed(ClusterId id, MembershipChange change) {
         Cluster cluster = cluster(id);
         if (!quorate(id) || !etcdAllows(id, cluster, change)) {

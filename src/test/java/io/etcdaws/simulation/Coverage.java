@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What schedules have gone through. */
+/** Counts the rules, decisions and guards that schedules have exercised. */
 final class Coverage {
     final Map<Rule, Long> rules = new EnumMap<>(Rule.class);
     final Map<String, Long> decisions = new TreeMap<>();
 
-    /** How often each guard said no. */
+    /** How often each guard fired. */
     final Map<Guard, Long> fired = new EnumMap<>(Guard.class);
 
-    /** How often something else would have been done without it. */
+    /** How often each guard changed the outcome. */
     final Map<Guard, Long> prevented = new EnumMap<>(Guard.class);
 
     long schedules;
@@ -27,7 +27,7 @@ final class Coverage {
     /**
      * Counts a round.
      *
-     * @param guards those that said no in it
+     * @param guards the guards that fired in the round
      */
     void round(Round round, Policy policy, Set<Guard> guards) {
         rounds++;

@@ -7,12 +7,12 @@ import io.etcdaws.membership.MemberId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What etcd keeps in its data directory. */
+/** The contents of etcd's data directory. */
 final class DataDisk {
     final ClusterId cluster;
     final MemberId self;
 
-    /** The members as the others told them, until there is a log. */
+    /** The member list received from peers, used until there is a log. */
     final List<Member> told;
 
     /** The instance that the program noted beside the data; null if it has noted none. */
@@ -23,7 +23,9 @@ final class DataDisk {
     @Nullable
     DataDisk original;
 
-    /** Whether the data is older than what this member has acknowledged: nobody can tell that from the disk. */
+    /**
+     * Whether the data is older than the writes this member acknowledged. The program cannot detect this from the disk.
+     */
     boolean rolledBack;
 
     /** The latest term in which this member has voted or followed. */
@@ -46,7 +48,6 @@ final class DataDisk {
         this.committed = root;
     }
 
-    /** The same data on another disk. */
     DataDisk copy() {
         DataDisk copy = new DataDisk(cluster, self, told, null);
         copy.writtenOn = writtenOn;
@@ -70,7 +71,7 @@ final class DataDisk {
         return last == null ? 0 : last.index();
     }
 
-    /** Whether its cluster has ever had quorum, as far as this member knows: then its version is decided. */
+    /** Whether this member knows that its cluster has had quorum. If so, the cluster version is decided. */
     boolean decided() {
         return committed != null && committed.before() != null;
     }

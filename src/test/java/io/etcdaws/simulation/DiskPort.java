@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What one copy of the program sees of its machine's disk, and writes there. */
+/** Connects one copy of the program to its machine's disk. */
 final class DiskPort implements PeersFile, LocalFiles {
     private static final long EARLY = 60_000;
 

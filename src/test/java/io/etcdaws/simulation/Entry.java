@@ -13,26 +13,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of a raft log together with all before it: a log is known by its last entry. With each entry goes what a member
- * that has applied it knows.
+ * A raft log entry. It links to the previous entry, so the last entry represents the whole log.
  *
- * @param before the entry before it; null for the first
+ * @param before the previous entry; null for the first
  * @param index counted from 1
- * @param term the term of the leader that made it
- * @param state what is so once it is applied
+ * @param term the term of the leader that created it
+ * @param state the state after applying it
  */
 record Entry(@Nullable Entry before, int index, int term, State state) {
     /**
-     * What a member knows.
+     * The replicated state of a member.
      *
      * @param members sorted by id
-     * @param voters those of them that have a vote
-     * @param removed the ids of members that were removed
-     * @param lock who holds the lock for changes of the membership
+     * @param voters the members that have a vote
+     * @param removed the ids of removed members
+     * @param lock the lock for membership changes, if held
      */
     record State(
             ClusterId cluster, List<Member> members, List<Member> voters, Set<MemberId> removed, Optional<Held> lock) {
-        /** What the first members of a cluster know. */
+        /** The initial state of a cluster. */
         static State first(ClusterId cluster, Stream<Member> members) {
             return new State(cluster, List.of(), List.of(), Set.of(), Optional.empty()).withMembers(members, Set.of());
         }
@@ -70,11 +69,11 @@ record Entry(@Nullable Entry before, int index, int term, State state) {
     }
 
     /**
-     * The lock, held.
+     * A held lock.
      *
-     * @param holder as it calls itself
-     * @param handle of the lease
-     * @param until when the lease ends, in milliseconds
+     * @param holder the holder's name
+     * @param handle identifies the lease
+     * @param until when the lease expires, in milliseconds
      */
     record Held(String holder, String handle, long until) {}
 
@@ -88,7 +87,6 @@ record Entry(@Nullable Entry before, int index, int term, State state) {
                 .max(Comparator.comparingInt(Entry::term).thenComparingInt(Entry::index));
     }
 
-    /** Whether that entry is in this log. */
     boolean holds(Entry other) {
         Entry entry = this;
         while (entry != null && entry.index > other.index) {
@@ -97,7 +95,7 @@ record Entry(@Nullable Entry before, int index, int term, State state) {
         return other.equals(entry);
     }
 
-    /** Whether whoever has this log may vote for one who has that log. */
+    /** Whether a member with this log may vote for a candidate with the other log. */
     boolean mayFollow(Entry other) {
         return other.term > term || (other.term == term && other.index >= index);
     }

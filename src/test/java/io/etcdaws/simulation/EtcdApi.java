@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * What a member's two ports answer at the moment in which a question gets there. An answer that never comes is a hang. All but the
- * first question are for a member that answers its clients.
+ * Models the responses of a member's client and peer ports. A response that never completes is a hang. All requests
+ * except the probe require a member that serves clients.
  */
 final class EtcdApi {
     private static final long LOCK_LIFE = 15_000;
@@ -40,9 +40,9 @@ final class EtcdApi {
         this.etcd = etcd;
     }
 
-    // Looking.
+    // Probes.
 
-    /** What a probe from one machine sees of what runs at an address, where a machine runs that can be reached. */
+    /** Probes an address. The machine there must be running and reachable. */
     PeerState look(Address to) {
         Optional<EtcdProcess> found = etcd.at(to);
         if (found.isEmpty()) {
@@ -84,12 +84,12 @@ final class EtcdApi {
                 .orElseGet(CompletableFuture::new);
     }
 
-    // Changing.
+    // Membership changes.
 
     /**
-     * Has a member change the membership; the list afterwards.
+     * Changes the membership through a member and returns the new member list.
      *
-     * @param flight the change, if it is one by the program
+     * @param flight the change, if the program sent it
      */
     CompletableFuture<List<Member>> change(
             EtcdProcess process, MembershipChange change, Optional<InFlight> flight, long until) {
@@ -119,7 +119,7 @@ final class EtcdApi {
             return state -> state.find(id).isPresent() ? state.without(id) : state;
         }
         if (change instanceof Update update) {
-            // A learner gets its vote by this: etcd's own mistake, up to 3.5.30.
+            // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
             return replace(
                     update.member(),
                     now -> new Member(now.id(), now.name(), List.of(update.peerUrl()), now.clientUrls(), false));
@@ -129,7 +129,7 @@ final class EtcdApi {
                 now -> new Member(now.id(), now.name(), now.peerUrls(), now.clientUrls(), false));
     }
 
-    /** etcd makes an id of the URL, the token and the second. */
+    /** etcd derives the id from the URL, the token and the time in seconds. */
     private MemberId newId(Add add) {
         long hash = 1_125_899_906_842_597L;
         for (char each : (add.peerUrl().text() + etcd.time.now() / 1000).toCharArray()) {
@@ -159,7 +159,9 @@ final class EtcdApi {
 
     // Keys.
 
-    /** From now on the database is full, or no longer. Other writes than locks are accepted all the same, and must not be lost. */
+    /**
+     * Sets whether the database is full. The model then refuses only locks. Other writes succeed and must not be lost.
+     */
     void full(boolean now) {
         full = now;
         fullAt = etcd.time.now();

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The model of etcd does what real ones do: each story is told to both, and what they answer is compared. */
+/** Checks the etcd model against real etcd: runs each story on both and compares the answers. */
 final class EtcdCalibrationIT {
-    /** Stories are told side by side: real time passes in them, and hardly anything is worked. */
+    /** Stories run in parallel because they mostly wait. */
     private static final int TELLERS = 4;
 
     private static final List<Function<CalibratedEtcd, List<String>>> STORIES = List.of(
@@ -77,7 +77,7 @@ final class EtcdCalibrationIT {
     private static List<String> aLearnerJoinsAndGetsItsVote(CalibratedEtcd etcd) {
         three(etcd);
         String added = etcd.add(1, 4, true);
-        // Within the same second etcd says the same in other words.
+        // Within the same second, etcd refuses with a different message.
         etcd.rest();
         String again = etcd.add(1, 4, true);
         String unstarted = etcd.members(1);
@@ -122,7 +122,7 @@ final class EtcdCalibrationIT {
         return List.of(etcd.start(3, "new", THREE), etcd.write(1));
     }
 
-    /** The releases differ in this: some want every voter connected, others a quorum with one more. */
+    /** Releases differ: some require every voter to be connected, others only a quorum of the enlarged cluster. */
     private static List<String> fiveOfWhomOneIsDownMayTakeAnother(CalibratedEtcd etcd) {
         List<Integer> five = List.of(1, 2, 3, 4, 5);
         five.forEach(node -> etcd.start(node, "new", five));

@@ -17,12 +17,12 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
- * The etcd processes of a group and what goes on between them: elections, the log, what each member has applied of it. Coarse
- * in time (a tick stands for all messages of some tenths of a second), exact in what may be lost: each member has a log and a
- * term of its own on its own disk, and an entry is committed when a quorum has it.
+ * Models the etcd processes of a group, with elections and log replication. Time is coarse: one tick covers a few
+ * tenths of a second. Data loss is exact: each member keeps its log and term on its own disk, and an entry is committed
+ * when a quorum has it.
  */
 final class EtcdModel {
-    /** How the checks before a change differ between versions. */
+    /** The versions that check membership changes differently. */
     enum Version {
         V3_4("3.4.23"),
         V3_5_OLD("3.5.16"),
@@ -35,9 +35,9 @@ final class EtcdModel {
         }
     }
 
-    /** Is told of what happens. */
+    /** Receives the model's events. */
     interface Watcher {
-        /** An entry that somebody has proposed was committed by its leader. */
+        /** A leader has committed a proposed entry. */
         default void committed(EtcdProcess leader, Entry entry, Optional<InFlight> flight) {}
 
         /** A member has won an election. */
@@ -46,11 +46,11 @@ final class EtcdModel {
         /** A member's client port answers from now on. */
         default void ready(EtcdProcess process) {}
 
-        /** A process has ended by itself. */
+        /** A process has exited by itself. */
         default void exited(EtcdProcess process, int code, String why) {}
     }
 
-    /** What somebody wants to be changed, and the answer: the entry, once the asked member has applied it. */
+    /** A proposed change. Its future completes when the member that received it has applied the entry. */
     private record Proposal(
             EtcdProcess via,
             Optional<InFlight> flight,
@@ -96,13 +96,12 @@ final class EtcdModel {
         return Optional.ofNullable(processes.get(address));
     }
 
-    /** The first entry of a cluster that is formed from a list; the same for all who form it. */
+    /** The first entry of a new cluster, shared by all its initial members. */
     Entry root(Entry.State state) {
         return roots.computeIfAbsent(
                 state.cluster(), id -> new Entry(null, state.members().size(), 1, state));
     }
 
-    /** Starts an etcd with the data on a machine. */
     void start(SimulatedInstance machine, String name) {
         DataDisk disk = Objects.requireNonNull(machine.data, "an etcd without data");
         EtcdProcess process = new EtcdProcess(machine, disk, name, time.now());
@@ -111,7 +110,7 @@ final class EtcdModel {
         stir();
     }
 
-    /** Ends a process from outside. */
+    /** Kills a process without notifying the watcher. */
     void kill(EtcdProcess process) {
         processes.remove(process.address(), process);
         process.machine.etcd = null;
@@ -127,7 +126,7 @@ final class EtcdModel {
         return processes.get(process.address()) == process;
     }
 
-    // Who sees whom.
+    // Connectivity.
 
     boolean reach(EtcdProcess one, EtcdProcess other) {
         return !one.frozen
@@ -136,7 +135,7 @@ final class EtcdModel {
                 && network.connected(one.address(), other.address());
     }
 
-    /** If two processes have the same id, their peers talk to them by turns: each takes the streams from the other. */
+    /** Peers alternate between two processes with the same id, because each takes over the other's raft streams. */
     private Optional<EtcdProcess> reachable(EtcdProcess from, MemberId member) {
         boolean ascending = time.now() / 1000 % 2 == 0;
         for (EtcdProcess process :
@@ -148,7 +147,7 @@ final class EtcdModel {
         return Optional.empty();
     }
 
-    /** The leader that this member knows, if it lives, still leads in that term, and a quorum of its voters follows it. */
+    /** This member's leader, if it is reachable, still leads, and has quorum. */
     Optional<EtcdProcess> liveLeader(EtcdProcess process) {
         MemberId id = process.leader;
         if (id == null) {
@@ -180,7 +179,7 @@ final class EtcdModel {
         return leader.matched.getOrDefault(peer.self(), 0);
     }
 
-    /** Whether a member answers reads for which a quorum is asked. */
+    /** Whether a member answers quorum reads. */
     boolean healthy(EtcdProcess process) {
         return process.ready && !process.frozen && liveLeader(process).isPresent();
     }
@@ -198,7 +197,7 @@ final class EtcdModel {
             if (!cut) {
                 return now - Math.max(started, version == Version.V3_4 ? since : 0) >= CONNECTED_AFTER;
             }
-            // Before 3.5 a stream without data is given up after 5 s; since then only TCP notices, in minutes.
+            // Before 3.5, a silent stream times out after 5 s. Later versions rely on TCP, which takes minutes.
             return now - started >= CONNECTED_AFTER && (version != Version.V3_4 || now - since < CONNECTED_AFTER);
         }
         return false;
@@ -210,7 +209,7 @@ final class EtcdModel {
                 .count();
     }
 
-    /** Whether this member has noticed that a peer is not there. */
+    /** Whether this member has noticed that a peer is down. */
     boolean seenDown(EtcdProcess self, MemberId member) {
         return processes.values().stream()
                 .noneMatch(peer -> peer.self().equals(member) && peer.disk.cluster.equals(self.disk.cluster));
@@ -219,9 +218,9 @@ final class EtcdModel {
     // Proposals.
 
     /**
-     * Has a member propose something. Without a leader it waits for one until then, as etcd does.
+     * Proposes a change through a member. Like etcd, it waits for a leader until the deadline.
      *
-     * @param flight the change of the membership, if it is one by the program
+     * @param flight the membership change, if the program sent it
      * @return the entry, once that member has applied it
      */
     CompletableFuture<Entry> propose(
@@ -254,12 +253,12 @@ final class EtcdModel {
         return entry;
     }
 
-    /** The leader sends what its followers lack, and commits what a quorum has. */
+    /** Sends missing entries to the followers, and commits the entries that a quorum has. */
     private void replicate(EtcdProcess leader) {
         Entry last = Objects.requireNonNull(leader.disk.last, "a leader without a log");
         Entry committed = Objects.requireNonNull(leader.disk.committed, "a leader without a log");
         leader.matched.put(leader.self(), last.index());
-        // A change of the members counts from when it is committed: who is to leave has a say in that.
+        // A membership change takes effect on commit, so a member still votes on its own removal.
         for (Member member : committed.state().members()) {
             if (member.id().equals(leader.self())) {
                 continue;
@@ -280,7 +279,7 @@ final class EtcdModel {
         }
     }
 
-    /** Whether the leader still leads after that. */
+    /** Sends the log to a follower. Returns false if the leader has to step down. */
     private boolean send(EtcdProcess leader, EtcdProcess follower, Entry last, Entry committed) {
         if (follower.disk.term > leader.disk.term) {
             leader.leader = null;
@@ -337,7 +336,7 @@ final class EtcdModel {
 
     // Time.
 
-    /** Something has happened: the members notice within moments. */
+    /** Schedules a tick so that the members notice a change. */
     void stir() {
         stirredAt = time.now();
         tickLater(TICK);
@@ -423,7 +422,7 @@ final class EtcdModel {
         }
     }
 
-    /** Asks for votes; terms only rise where it wins, as with a vote before the vote. */
+    /** Requests votes. As with pre-vote, the term only increases if the candidate wins. */
     private void campaign(EtcdProcess candidate) {
         Entry last = candidate.disk.last;
         if (last == null || !candidate.voter()) {
@@ -449,7 +448,7 @@ final class EtcdModel {
         replicate(candidate);
     }
 
-    /** A member that has caught up tells its name and client URL through the log, and answers its clients after that. */
+    /** A member that has caught up publishes its name and client URL through the log, and then serves clients. */
     private void publish(EtcdProcess process, EtcdProcess leader) {
         Optional<Member> own = process.own();
         if (process.ready || own.isEmpty() || !Objects.equals(process.disk.last, leader.disk.last)) {
@@ -473,7 +472,7 @@ final class EtcdModel {
         return new Member(now.id(), process.name, now.peerUrls(), List.of(clientUrl), now.learner());
     }
 
-    /** Whether nothing would happen if nothing happened. */
+    /** Whether further ticks would change nothing. */
     private boolean settled() {
         if (!waiting.isEmpty() || !uncommitted.isEmpty()) {
             return false;
@@ -493,7 +492,7 @@ final class EtcdModel {
         return true;
     }
 
-    /** Has another voter lead; whether it does. */
+    /** Transfers leadership to another voter. Returns whether it succeeded. */
     boolean transfer(EtcdProcess leader, MemberId target) {
         Optional<EtcdProcess> heir = reachable(leader, target)
                 .filter(it -> it.voter() && Objects.equals(it.disk.last, leader.disk.last) && leader.leads());

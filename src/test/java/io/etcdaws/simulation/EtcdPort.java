@@ -17,14 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** How one copy of the program reaches the etcds: over a network that may be cut, lose, and take its time. */
+/** Connects one copy of the program to etcd. The network may be partitioned, lossy or slow. */
 final class EtcdPort implements EtcdClient {
     private static final PeerState SILENT = new PeerState.Silent("no answer");
 
     private final Simulation world;
     private final Program program;
 
-    /** Whether a change of the membership has been begun, and not ended. */
+    /** Whether a membership change is in progress. */
     private boolean changing;
 
     EtcdPort(Simulation world, Program program) {
@@ -52,7 +52,7 @@ final class EtcdPort implements EtcdClient {
         return answer;
     }
 
-    /** A probe gets to an address. */
+    /** Delivers a probe to an address. */
     private void arrive(Address to, CompletableFuture<PeerState> answer, long back, long patience) {
         PeerState seen = reachable(to) ? world.api.look(to) : SILENT;
         world.time.after(seen instanceof PeerState.Silent ? patience : back, () -> complete(answer, seen));
@@ -65,7 +65,7 @@ final class EtcdPort implements EtcdClient {
 
     @Override
     public CompletionStage<List<Member>> change(Endpoint via, MembershipChange asked) {
-        // The checks ask what etcd knows about the member, not what the program does.
+        // The checks use etcd's view of the member, not the program's.
         MembershipChange change = asked instanceof Remove remove ? new Remove(listed(via, remove.member())) : asked;
         InFlight flight = world.sent(program, change, world.resolve(via.address()));
         long until = answeredUntil();
@@ -111,7 +111,7 @@ final class EtcdPort implements EtcdClient {
         return world.time.now() + Program.CHANGE_TIMEOUT.toMillis();
     }
 
-    /** Asks a member's client port, which answers nobody until there was a quorum. */
+    /** Calls a member's client port, which hangs until the member has had quorum. */
     private <T> CompletionStage<T> ask(Endpoint via, Function<EtcdProcess, CompletableFuture<T>> question) {
         return askProcess(via, process -> process.ready ? question.apply(process) : new CompletableFuture<>());
     }
@@ -129,7 +129,7 @@ final class EtcdPort implements EtcdClient {
         if (!world.weather.loses()) {
             world.time.after(world.weather.way(), () -> arrive(to, question, answer));
         }
-        // A crash directly after something was sent is a step of its own.
+        // The program may also crash directly after sending.
         program.calls();
         return answer;
     }

@@ -8,27 +8,27 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An etcd that runs. */
+/** A running etcd. */
 final class EtcdProcess {
     final SimulatedInstance machine;
     final DataDisk disk;
     final String name;
     final long startedAt;
 
-    /** Whether the client port answers: it does once a quorum was there. */
+    /** Whether the client port answers. It does once the member has had quorum. */
     boolean ready;
 
-    /** Stopped by a signal: connects, and does nothing. */
+    /** Whether a signal has stopped the process. It accepts connections but does not answer. */
     boolean frozen;
 
     /** Who leads, as far as this member knows. */
     @Nullable
     MemberId leader;
 
-    /** Since when it has missed a leader, or as one its quorum; negative if it does not. */
+    /** When this member lost its leader or, as the leader, its quorum; negative if it has not. */
     long missingSince = -1;
 
-    /** As a leader: how far each follower has come. */
+    /** The log index of each follower, while this member leads. */
     final Map<MemberId, Integer> matched = new HashMap<>();
 
     EtcdProcess(SimulatedInstance machine, DataDisk disk, String name, long startedAt) {
@@ -60,7 +60,6 @@ final class EtcdProcess {
         return own().filter(Member::voter).isPresent();
     }
 
-    /** Follows that leader from now on. */
     void follow(MemberId whom, int term) {
         disk.term = term;
         leader = whom;

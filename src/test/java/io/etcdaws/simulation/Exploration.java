@@ -52,18 +52,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The small core without chance: every state that a group of three can come to, by every order of the steps of its nodes, with
- * faults at every step.
+ * Explores every state that a group of three can reach, with every order of steps and with faults at every step.
  *
- * <p>A step is one of: a node looks around and decides (by the program's own {@link Decider}, on all that it sees at one
- * moment); a node carries out what it has decided, however much has happened meanwhile; a node's etcd starts; and as long as
- * there are faults left, a program crashes with what it has decided, an etcd is killed, a machine loses its disk, or an
- * instance ends and the group launches another. What these steps do not tell apart: messages are not lost, the answers of
- * one look are of one moment, a change of the members is made as a whole, etcd elects at once, and whatever takes only time
- * has taken it; but an etcd that is to start does so before another node forms a cluster without it, as the stable margin
- * has it. Without that, two faults are enough for two clusters: two of three form one, and before either has recorded the
- * mark, the one's etcd is down and the other's instance ends. Of the execution of a change only
- * this is there: it is void if the list is another than the one decided on, or if a voter that was healthy is not any more.
+ * <p>In one step, a node observes and decides with the real {@link Decider}, carries out a possibly outdated decision,
+ * or starts its etcd. While faults remain, a step may also crash a program, kill an etcd, wipe a disk, or replace an
+ * instance.
+ *
+ * <p>The model is simplified: no messages are lost, observations and membership changes are atomic, elections are
+ * instant, and all waiting periods have passed. A change is dropped if the member list has changed since the decision,
+ * or if a healthy voter has become unhealthy. The rest of its execution is not modelled.
+ *
+ * <p>The model assumes that the stable margin is long enough: an etcd that is about to start does so before another
+ * node forms a cluster without it. Otherwise two faults could produce two clusters: two nodes form one, and before
+ * either writes the mark, one's etcd goes down and the other's instance terminates.
  */
 final class Exploration {
     private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
@@ -72,12 +73,12 @@ final class Exploration {
 
     private static final int INSTANCES = 3;
 
-    /** How a state came about, for people. */
+    /** The step that led to a state, for failure messages. */
     private record Way(CoreWorld from, String step) {}
 
     private final Map<CoreWorld, Optional<Way>> known = new HashMap<>();
 
-    /** Most states differ in what a node does not see of them. */
+    /** Cached, because many states look the same to a node. */
     private final Map<Observation, Decision> decisions = new HashMap<>();
 
     private final Deque<CoreWorld> open = new ArrayDeque<>();
@@ -94,7 +95,7 @@ final class Exploration {
         return exploration;
     }
 
-    /** Explores the replacement of a member whose instance has ended, from a cluster that has formed and come to rest. */
+    /** Explores the replacement of a terminated instance's member, starting from a converged cluster. */
     static Exploration ofReplacing(int faults) {
         Exploration exploration = new Exploration();
         CoreWorld formed = exploration.settled(CoreWorld.launched(INSTANCES, faults));
@@ -102,7 +103,7 @@ final class Exploration {
         return exploration;
     }
 
-    /** One way in which all come to rest without faults. */
+    /** Runs one fault-free order of steps until nothing changes. */
     private CoreWorld settled(CoreWorld from) {
         CoreWorld world = from;
         boolean moved = true;
@@ -117,7 +118,7 @@ final class Exploration {
         return world;
     }
 
-    /** What a node does next, if anything, where all steps are taken in order. */
+    /** Takes a node's next fault-free step, if it has one. */
     private Optional<CoreWorld> forward(CoreWorld world, CoreNode node) {
         if (node.life() != Life.IN_GROUP) {
             return Optional.empty();
@@ -196,7 +197,7 @@ final class Exploration {
 
     // A node's program.
 
-    /** The world after a node has looked around; empty if nothing came of it. */
+    /** The world after a node has observed and decided; empty if nothing changed. */
     private Optional<CoreWorld> looked(CoreWorld world, CoreNode node) {
         Decision decision = decisions.computeIfAbsent(observation(world, node), seen -> Decider.decide(seen, POLICY));
         if (decision.reason().rule() == Rule.FORM_NEW_CLUSTER
@@ -217,8 +218,8 @@ final class Exploration {
     }
 
     /**
-     * Whether an etcd is about to start, with data or with another list. It does so within the stable margin, for which a group
-     * must have been the same before a node writes its list.
+     * Whether an etcd is about to start with data or with another list. It would start within the stable margin, so
+     * before a node may write this list.
      */
     private static boolean isTooEarly(CoreWorld world, InitialCluster list) {
         return world.group().stream()
@@ -248,7 +249,7 @@ final class Exploration {
                 : Optional.empty();
     }
 
-    /** The world after a node has done what it decided, or has found that it must decide afresh. */
+    /** The world after a node has carried out its decision, or dropped it as outdated. */
     private static CoreWorld acted(CoreWorld world, CoreNode node) {
         Act act = node.act().orElseThrow();
         if (act instanceof Write write) {
@@ -320,7 +321,7 @@ final class Exploration {
                 .findFirst()
                 .orElseThrow();
         boolean inGroup = behind.life() == Life.IN_GROUP;
-        // An unnamed member's instance is looked up by its address, which an instance that has ended has no more.
+        // An unnamed member's instance is looked up by address, and a terminated instance has no address.
         boolean found = inGroup || !member.name().isEmpty();
         return new Sighting(
                 found ? Optional.of(new InstanceId(behind.name())) : Optional.empty(),
@@ -361,7 +362,7 @@ final class Exploration {
                 PeerState.Api.V3);
     }
 
-    // What must hold.
+    // Invariants.
 
     private void check(CoreWorld world) {
         List<ClusterId> formed = world.clusters().entrySet().stream()
@@ -380,7 +381,7 @@ final class Exploration {
         }
     }
 
-    /** What a change of the members must leave. */
+    /** Checks the result of a membership change. */
     private void checkAct(CoreWorld world, CoreNode node, CoreWorld next) {
         if (!(node.act().orElseThrow() instanceof Change change)
                 || next.clusters().equals(world.clusters())) {
@@ -400,7 +401,7 @@ final class Exploration {
         }
     }
 
-    /** Nothing moves any more: then all is as the group wants it, or an operator is needed. */
+    /** Checks a final state: the group must have converged, unless it needs an operator. */
     private void checkRest(CoreWorld world) {
         atRest++;
         boolean done = world.clusters().entrySet().stream()
@@ -421,7 +422,7 @@ final class Exploration {
                 && cluster.members().stream().allMatch(member -> member.voter() && up.contains(member.id()));
     }
 
-    /** Whether fewer disks of a cluster's voters are left than a quorum. */
+    /** Whether fewer than a quorum of a cluster's voters still have their disks. */
     private static boolean dataAreLost(CoreWorld world) {
         return world.clusters().entrySet().stream().anyMatch(cluster -> {
             List<Member> voters = cluster.getValue().voters();
@@ -438,8 +439,8 @@ final class Exploration {
     }
 
     /**
-     * Whether a node has started with a first list that cannot form a cluster any more: an instance of the list has ended, or has
-     * started with another list. Only an operator can say that such a node's data count for nothing.
+     * Whether a node has started with an initial cluster that can no longer form, because a listed instance has
+     * terminated or started with another list. Only an operator may discard that node's data.
      */
     private static boolean listIsVoid(CoreWorld world) {
         return world.clusters().entrySet().stream()
@@ -467,7 +468,6 @@ final class Exploration {
         throw new Violation("Exploration", what + " after: " + String.join(", ", way) + "\n" + world);
     }
 
-    /** How many states there were. */
     int states() {
         return known.size();
     }

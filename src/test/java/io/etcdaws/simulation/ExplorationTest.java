@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Every order of steps of three nodes, and up to two faults at every step; {@code scripts/simulate --explore} takes more. */
+/** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. */
 final class ExplorationTest {
     @Test
     void threeNodesFormOneClusterInWhateverOrder() {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Does to a group what a step says. */
+/** Injects the fault that a {@link Step} describes. */
 final class Faults {
     private static final int MOST_NODES = 7;
     private static final int CALLS_OF_A_CHANGE = 6;
@@ -217,7 +217,7 @@ final class Faults {
         }
     }
 
-    /** Also cuts machines off that are not in the group. */
+    /** Also cuts connections to machines outside the group. */
     private void cut(Step step, SimulatedInstance machine) {
         List<SimulatedInstance> machines =
                 world.machines().stream().filter(SimulatedInstance::runs).toList();
@@ -268,7 +268,7 @@ final class Faults {
         });
     }
 
-    /** The operator takes it all back, also what has joined it. */
+    /** The operator wipes every member of a stray cluster, including nodes that joined it. */
     private void wipeStray(SimulatedInstance machine) {
         boolean hasData = machine.data != null && world.strays.contains(machine.data.cluster);
         if (hasData) {
@@ -289,7 +289,7 @@ final class Faults {
         return world.api.change(leader, change, Optional.empty(), world.time.now() + 5_000);
     }
 
-    /** A machine that is none of AWS's, with a voter. */
+    /** Adds a voter on a machine outside AWS. */
     private void addHost(Step step) {
         Optional<EtcdProcess> leader = world.leader();
         if (leader.isEmpty()) {
@@ -325,7 +325,7 @@ final class Faults {
         });
     }
 
-    /** Starts etcd with its data on a machine that is none of AWS's. */
+    /** Starts etcd with its data on a machine outside AWS. */
     private void startOutside(SimulatedInstance machine) {
         if (machine.data != null && machine.etcd == null) {
             world.disturbed();
@@ -333,7 +333,7 @@ final class Faults {
         }
     }
 
-    /** All faults stop; what they have done stays. */
+    /** Stops all faults. Their damage remains. */
     void stop() {
         world.weather.clear();
         world.network.heal();

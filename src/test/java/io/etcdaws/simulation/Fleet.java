@@ -9,17 +9,17 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Runs the schedules of a range of seeds, one worker a core. */
+/** Runs the schedules of a range of seeds, with one worker per core. */
 final class Fleet {
     private static final long NEWS_EVERY = 50_000;
 
-    /** Of all schedules. */
+    /** The combined coverage of all schedules. */
     final Coverage coverage = new Coverage();
 
-    /** What the seeds that failed have broken, the lowest first. */
+    /** The violation of each failed seed, lowest seed first. */
     final Map<Long, Violation> failed = new TreeMap<>();
 
-    /** How much of the processors it took. */
+    /** The total CPU time of the workers. */
     double processorSeconds;
 
     private final AtomicLong next;
@@ -37,9 +37,9 @@ final class Fleet {
     }
 
     /**
-     * Runs them all, and waits.
+     * Runs all schedules and waits for them to finish.
      *
-     * @param news told of each seed that fails, and from time to time of how far it is
+     * @param news receives failed seeds and progress reports
      */
     static Fleet run(long from, long seeds, int fewest, int most, Consumer<String> news) throws InterruptedException {
         Fleet fleet = new Fleet(from, seeds, fewest, most, news);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The guards of the rules and of a change's execution, each a method of the program that says no. {@link GuardedLoader} has
- * them ask here, so that a test can have one of them always say yes, and see which have said no.
+ * The methods of the program that can block a decision or a change. A guard fires when it blocks. {@link GuardedLoader}
+ * instruments the methods, so that tests can switch a guard off and see which guards have fired.
  */
 public enum Guard {
     STANDING(
@@ -20,7 +20,7 @@ public enum Guard {
             "otherCluster",
             Permits.EMPTY,
             "nobody joins while members of another cluster are in the group"),
-    DEAD_FIRST("membership.Joining", "dead", Permits.EMPTY, "the dead leave before another joins"),
+    DEAD_FIRST("membership.Joining", "removeDeadMember", Permits.EMPTY, "the dead leave before another joins"),
     ONE_JOINS("membership.Joining", "othersJoining", Permits.EMPTY, "one joins at a time"),
     ONE_MORE_VOTER("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE, "quorum with one voter more"),
     MARK("membership.Forming", "fence", Permits.EMPTY, "a marked group forms no cluster"),
@@ -53,16 +53,16 @@ public enum Guard {
             "removeDeadMember",
             Permits.EMPTY,
             "the dead are removed where nobody joins, too"),
-    IN_STEP("membership.ClusterView", "inStep", Permits.TRUE, "only a learner in step gets its vote"),
+    IN_STEP("membership.ClusterView", "hasCaughtUp", Permits.TRUE, "only a learner in step gets its vote"),
     QUORUM_WITH_LEARNER(
             "membership.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE, "quorum with the learner's vote"),
     QUORUM_AWAY("membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE, "quorum without the member that moved"),
     TURN("membership.Turn", "isOwn", Permits.TRUE, "one node acts"),
     LAST_LOOK("etcd.QuorumCheck", "judge", Permits.EMPTY, "execution: the last look before a change"),
     NOT_PAUSED("etcd.LockedChange", "tooOld", Permits.EMPTY, "execution: nothing is changed after a pause"),
-    ETCD_IN_STEP("simulation.Checks", "inStep", Permits.TRUE, "etcd's own: only a learner in step gets its vote");
+    ETCD_IN_STEP("simulation.Checks", "hasCaughtUp", Permits.TRUE, "etcd's own: only a learner in step gets its vote");
 
-    /** What a guard answers when nothing speaks against going on. */
+    /** The value that a guard returns to permit an action. */
     enum Permits {
         EMPTY,
         /** No time has to pass first. */
@@ -91,36 +91,36 @@ public enum Guard {
         this.text = text;
     }
 
-    /** By which the program's methods call it. */
+    /** The number that identifies this guard in instrumented code. */
     int number() {
         return ALL.indexOf(this);
     }
 
-    // Called by the program's methods, as GuardedLoader has them do.
+    // Called by the methods that GuardedLoader instruments.
 
-    /** Whether that guard is to say yes whatever it sees. */
+    /** Whether the guard is switched off, and so permits everything. */
     public static boolean isOff(int guard) {
         return STATE.get().off.contains(ALL.get(guard));
     }
 
-    /** What that guard answers when nothing speaks against going on. */
+    /** The value that an {@code Optional} guard returns to permit an action. */
     public static Optional<?> permission(int guard) {
         return ALL.get(guard).permits == Permits.AT_ONCE ? Optional.of(Duration.ZERO) : Optional.empty();
     }
 
-    /** What that guard answers when nothing speaks against going on. */
+    /** The value that a boolean guard returns to permit an action. */
     public static boolean permits(int guard) {
         return ALL.get(guard).permits == Permits.TRUE;
     }
 
-    /** That guard answers so. */
+    /** Records whether an {@code Optional} guard fired. */
     public static void answered(Optional<?> answer, int guard) {
         if (answer.isPresent() == (ALL.get(guard).permits == Permits.EMPTY)) {
             STATE.get().fired.add(ALL.get(guard));
         }
     }
 
-    /** That guard answers so. */
+    /** Records whether a boolean guard fired. */
     public static void answered(boolean answer, int guard) {
         if (answer != (ALL.get(guard).permits == Permits.TRUE)) {
             STATE.get().fired.add(ALL.get(guard));
@@ -134,8 +134,8 @@ public enum Guard {
     }
 
     /**
-     * Which guards have said no in this thread since this was asked before. None while one is switched off: what would be done
-     * without another cannot be asked then.
+     * The guards that have fired in this thread since the last call. Empty while a guard is switched off, because the
+     * effect of another guard cannot be measured then.
      */
     static Set<Guard> fired() {
         State state = STATE.get();

@@ -14,8 +14,8 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Loads the program once more, with each {@link Guard}'s method asking at its start whether it is switched off, and telling what
- * it answers. Nothing else differs from the program that is packed.
+ * Loads an instrumented copy of the program. Each {@link Guard} method first checks whether it is switched off, and
+ * reports its result. All other code is unchanged.
  */
 final class GuardedLoader extends ClassLoader {
     private static final String OWN = "io.etcdaws.";
@@ -117,7 +117,7 @@ final class GuardedLoader extends ClassLoader {
             super.visitInsn(opcode);
         }
 
-        /** Calls a method of {@link Guard} with the number of this one. */
+        /** Calls a method of {@link Guard} with this guard's number. */
         private void call(String method, String descriptor) {
             super.visitIntInsn(Opcodes.BIPUSH, guard.number());
             super.visitMethodInsn(Opcodes.INVOKESTATIC, GUARD, method, descriptor, false);

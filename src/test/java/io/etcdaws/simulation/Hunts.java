@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The program with one guard switched off, and where to look for what that guard is for: plans of the situations in which it matters,
- * at random within these. What happens in them, and what must hold, is the same as in all other schedules.
+ * Searches for schedules that fail when a guard is switched off. Each guard has randomized plans for the situations in
+ * which it matters. They use the same simulation and invariants as all other schedules.
  */
 public final class Hunts {
     private static final long FORMED = 20_000;
@@ -22,9 +22,9 @@ public final class Hunts {
     private Hunts() {}
 
     /**
-     * Looks for a seed that shows what a guard is for. Called in the guarded program.
+     * Searches for a seed that fails without the guard. Called in the instrumented program.
      *
-     * @return the seed, and what was violated; empty if there is none among them
+     * @return the seed and its violation; empty if there is no such seed
      */
     public static String caught(String guard, long seeds) {
         Hunt hunt = of(Guard.valueOf(guard));
@@ -35,7 +35,7 @@ public final class Hunts {
             for (long seed = 1; seed <= seeds; seed++) {
                 Plan plan = hunt.plan(seed);
                 Optional<Violation> violation = Simulation.runWithout(off, plan, stage);
-                // What fails with the guard as well says nothing of it.
+                // A plan that also fails with the guard proves nothing about it.
                 if (violation.isPresent()
                         && Simulation.runWithout(hunt.alsoOff, plan, stage).isEmpty()) {
                     return seed + " " + violation.get().getMessage();
@@ -47,14 +47,14 @@ public final class Hunts {
         }
     }
 
-    /** A fault at some time, for some machine, of some length. */
+    /** A fault whose time and amount are drawn from ranges. */
     private record Part(Kind kind, int who, long from, long to, int least, int most) {
         private Step step(SplittableRandom random) {
             return new Step(random.nextLong(from, to), kind, who, random.nextInt(least, most + 1));
         }
     }
 
-    /** A group of three without anything special, to which something happens. */
+    /** A template for plans: faults in a group that has three ordinary nodes by default. */
     private static final class Hunt {
         private final List<Part> parts;
         private Set<Guard> alsoOff = Set.of();
@@ -89,7 +89,7 @@ public final class Hunts {
                     quietAt);
         }
 
-        /** Switches off a guard that stops the same, together with the one that is looked for. */
+        /** Also switches off a second guard that prevents the same violation. */
         private Hunt besides(Guard guard) {
             alsoOff = Set.of(guard);
             return this;
@@ -130,7 +130,7 @@ public final class Hunts {
         return new Hunt(List.of(parts));
     }
 
-    /** After the cluster has formed, in milliseconds from then. */
+    /** A fault timed in milliseconds after the cluster has formed. */
     private static Part then(Kind kind, int who, long from, long to, int least, int most) {
         return new Part(kind, who, FORMED + from, FORMED + to, least, most);
     }
@@ -142,7 +142,7 @@ public final class Hunts {
                 .toList();
     }
 
-    /** The hunt for what a guard prevents. */
+    /** The hunt for the violation that a guard prevents. */
     private static Hunt of(Guard guard) {
         return switch (guard) {
             case STANDING ->

@@ -3,18 +3,19 @@ package io.etcdaws.simulation;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.reconcile.Round;
 
-/** Something that must always hold. Told of what happens, it looks at the world and throws a {@link Violation}. */
+/**
+ * A property that must always hold. It receives events, checks the world, and throws a {@link Violation} on failure.
+ */
 abstract class Invariant {
     /** A leader has committed an entry. */
     void committed(EtcdProcess leader, Entry entry) {}
 
-    /** The client that writes has been told that this entry is committed. */
+    /** The writing client has received the acknowledgement for this entry. */
     void acknowledged(Entry entry) {}
 
-    /** A change of the membership by a copy of the program was committed. */
+    /** A membership change that the program sent was committed. */
     void changed(EtcdProcess leader, Entry entry, InFlight flight) {}
 
-    /** A member leads. */
     void elected(EtcdProcess leader) {}
 
     /** A member has begun to answer its clients. */
@@ -35,7 +36,7 @@ abstract class Invariant {
     /** The terminate hook of a machine expires, because nobody has extended it. */
     void expires(SimulatedInstance machine) {}
 
-    /** A copy of the program ends the etcd on its machine. */
+    /** A copy of the program stops the etcd on its machine. */
     void stops(SimulatedInstance machine) {}
 
     /** The data of a machine is set aside. */
@@ -44,13 +45,11 @@ abstract class Invariant {
     /** A restored cluster is about to start. */
     void restores(ClusterId cluster, boolean replace, long markedAt) {}
 
-    /** A round has ended. */
     void round(Program program, Round round) {}
 
     /** Some seconds have passed, whether or not a program runs. */
     void tick() {}
 
-    /** The schedule is over. */
     void over() {}
 
     final Violation violated(String message) {

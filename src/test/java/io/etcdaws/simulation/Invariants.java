@@ -32,12 +32,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What must always hold, one class each. */
+/** The invariants of the simulation, one class each. */
 final class Invariants {
-    /** Whoever decides has looked so shortly before; what changes within that time could not be known. */
+    /** The age that an observation may have at a decision. The program cannot know of more recent changes. */
     private static final long LOOK = 4_500;
 
-    /** What is seen of lost instances for so long may be believed. */
+    /** A loss of instances counts as confirmed after this time. */
     private static final long CONFIRMED_AFTER = 9_000;
 
     private final Simulation world;
@@ -46,7 +46,10 @@ final class Invariants {
         this.world = world;
     }
 
-    /** Since when the group and the node's own etcd may have been looked at: once a round, which takes long where messages are lost. */
+    /**
+     * The earliest time at which the program may have observed the group and its own etcd. It does so once per round,
+     * and lost messages make rounds long.
+     */
     private static long lookedSince(InFlight flight) {
         return Math.min(flight.sentAt() - LOOK, flight.program().roundBegan);
     }
@@ -83,17 +86,17 @@ final class Invariants {
                 new ConvergesInTheEnd());
     }
 
-    /** Never are two clusters formed from one group while there are data of the first, or its mark. */
+    /** A group never forms a second cluster while the first one's data or mark exists. */
     final class OneCluster extends Invariant {
         private final Set<ClusterId> formed = new LinkedHashSet<>();
 
-        /** Clusters with data that etcd has found at its start, but that the program may not look at. */
+        /** Clusters whose data etcd found at startup but the program cannot read. */
         private final Set<ClusterId> unseen = new HashSet<>();
 
-        /** When AWS has last listed each instance to each program. */
+        /** When AWS last listed each instance to each program. */
         private final Map<Program, Map<InstanceId, Long>> listedAt = new HashMap<>();
 
-        /** Instances that all answers of AWS have lacked during the stable margin of a node that then formed a cluster. */
+        /** Instances that AWS omitted throughout the stable margin of a node that then formed a cluster. */
         private final Set<SimulatedInstance> omitted = new HashSet<>();
 
         @Override
@@ -128,7 +131,7 @@ final class Invariants {
         @Override
         void ready(EtcdProcess process) {
             ClusterId id = process.disk.cluster;
-            // What serves on an instance that the group has let go is no cluster of the group.
+            // A cluster on an instance outside the group does not belong to the group.
             if (world.strays.contains(id)
                     || !process.machine.inGroup
                     || !formed.add(id)
@@ -138,7 +141,7 @@ final class Invariants {
             }
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
-            // An old answer of AWS may lack a new mark.
+            // A stale AWS answer may lack a new mark.
             long known = world.weather.awsIsHonest() ? 0 : AwsModel.REMEMBERED + LOOK;
             boolean marked = world.aws.everySince(
                     known,
@@ -153,7 +156,7 @@ final class Invariants {
                     .filter(machine -> machine.data != null
                             && others.contains(machine.data.cluster)
                             && world.recovery.isListed(machine.data))
-                    // Who may not look at the data directory sees data only by the etcd that runs with them.
+                    // Without access to the data directory, the program only detects data through a running etcd.
                     .anyMatch(machine -> !world.recovery.dataUnseen() || (machine.etcd != null && machine.etcd.ready));
             if ((marked || (dataLeft && !world.recovery.hiddenFromOneShots())) && !world.recovery.diskLostUnseen()) {
                 throw violated("cluster " + id + " has formed beside " + others
@@ -162,7 +165,7 @@ final class Invariants {
         }
     }
 
-    /** Whoever has seen members of a cluster in its group forms no other, however little is left of the first. */
+    /** A program that has seen members of a cluster in its group never forms another, even if the first is gone. */
     final class NoneIsFormedBesideOneThatWasSeen extends Invariant {
         private final Map<Program, Set<String>> seenBy = new HashMap<>();
 
@@ -211,7 +214,7 @@ final class Invariants {
             }
         }
 
-        /** Where the others are no quorum without it, as in a cluster of two, its new URL must lead to it. */
+        /** If the quorum needs the updated member, as in a cluster of two, it must be reachable at its new URL. */
         private boolean isMoved(Member voter, InFlight flight, int voters) {
             return flight.change() instanceof MembershipChange.Update update
                     && update.member().id().equals(voter.id())
@@ -223,15 +226,15 @@ final class Invariants {
         }
     }
 
-    /** Never is a change sent to a cluster while another copy of the program waits for the answer to its own. */
+    /** No change is sent while another copy of the program has a change in flight. */
     final class OneChangeAtATime extends Invariant {
         @Override
         void sent(InFlight flight) {
             world.inFlight.stream()
                     .filter(other -> !other.equals(flight) && other.program().alive())
-                    // Whoever is paused does not close its connection, and etcd may answer long before it goes on.
+                    // A paused program keeps its connection open, and etcd may answer long before it resumes.
                     .filter(other -> !other.program().pausedSince(other.sentAt()))
-                    // Then some changes need no lock.
+                    // While the database is full, some changes need no lock.
                     .filter(other -> !world.api.fullSince(other.sentAt() - LOOK))
                     .findFirst()
                     .ifPresent(other -> {
@@ -292,7 +295,7 @@ final class Invariants {
             first.putIfAbsent(process.self(), process.disk);
         }
 
-        /** Whether the group got the very addresses of the cluster's first list again, and thereby its ids. */
+        /** Whether the group has reused the addresses of the initial cluster, and so has the same ids again. */
         private boolean isBornAgain(ClusterId cluster) {
             return world.machines().stream()
                     .flatMap(machine -> Optional.ofNullable(machine.data).stream())
@@ -311,22 +314,22 @@ final class Invariants {
                 return;
             }
             MemberId id = remove.member().id();
-            // Also one that is merely cut off from whoever removed it.
+            // This includes a member that is only isolated from the node that removed it.
             boolean living = world.etcd.processes().stream()
                     .filter(each -> each.self().equals(id) && each.ready && !each.frozen)
                     // Unknown to EC2 and cut off from the leader, a member looks like a terminated one.
                     .filter(each -> !each.machine.namedLikeAnInstance || world.reachable(leader, id))
-                    // A copy that nobody could see may serve at an address that nobody asks.
+                    // An undetectable copy may serve at an address that no node probes.
                     .filter(each -> each.disk.original == null || world.plan.dataSeen())
                     .anyMatch(each -> each.machine != flight.program().machine);
-            // If it removes itself, that a copy of it serves elsewhere is the business of ACopyNeverStarts.
+            // A node may remove its own member. ACopyNeverStarts covers a copy that serves elsewhere.
             if (living && remove.member().voter() && !flight.program().machine.hasDataOf(id)) {
                 throw violated(flight + " removed a member that serves");
             }
         }
     }
 
-    /** A voter is never removed by another node while the group expects its instance, and that runs. */
+    /** A voter is never removed by another node while its instance is expected and running. */
     final class TheExpectedStay extends Invariant {
         @Override
         void changed(EtcdProcess leader, Entry entry, InFlight flight) {
@@ -349,7 +352,7 @@ final class Invariants {
         }
     }
 
-    /** A member that is none of the group's instances is somebody else's, and never removed. */
+    /** A member that belongs to none of the group's instances is never removed. */
     final class StrangersStay extends Invariant {
         @Override
         void sent(InFlight flight) {
@@ -364,7 +367,7 @@ final class Invariants {
         }
     }
 
-    /** An instance that its group does not want any more does not join. */
+    /** An instance that its group no longer expects does not join. */
     final class OnlyTheExpectedJoin extends Invariant {
         @Override
         void sent(InFlight flight) {
@@ -379,7 +382,10 @@ final class Invariants {
         }
     }
 
-    /** Nobody is added whose etcd runs as something else, or has data of something else: it could not start as the member. */
+    /**
+     * A node is not added while its etcd runs as another member or has another member's data. It could not start as the
+     * new member.
+     */
     static final class NobodyJoinsOverAnEtcd extends Invariant {
         @Override
         void sent(InFlight flight) {
@@ -407,7 +413,7 @@ final class Invariants {
         }
     }
 
-    /** Nobody joins a cluster that an operator started by mistake while a member of the group's own is seen. */
+    /** No node joins a cluster that was started by mistake while a member of the group's own cluster is visible. */
     final class NobodyJoinsAStray extends Invariant {
         @Override
         void sent(InFlight flight) {
@@ -433,7 +439,7 @@ final class Invariants {
         }
     }
 
-    /** Nobody is added while another member is added and has not started: each would spoil the other's list. */
+    /** No node is added while another added member has not started. Each would invalidate the other's list. */
     final class OneJoinsAtATime extends Invariant {
         private final Map<MemberId, Long> addedAt = new HashMap<>();
 
@@ -457,7 +463,7 @@ final class Invariants {
         }
     }
 
-    /** Nodes that form a cluster at the same time write the same list, where AWS tells all of them the truth. */
+    /** Nodes that form a cluster at the same time write the same list, if AWS answers correctly. */
     final class OneListIsWritten extends Invariant {
         private static final long SAME_TIME = 400;
 
@@ -473,9 +479,9 @@ final class Invariants {
         @Override
         void wrote(Program program, String text) {
             Optional<PeersFileText> file = PeersFileText.parse(text).filter(PeersFileText::isNew);
-            // Who finds an etcd of its own that forms a cluster, adopts what that was started with.
+            // A node whose etcd is already forming a cluster adopts that etcd's list.
             boolean adopts = program.machine.etcd != null;
-            // A machine that was stopped while its cluster formed goes on with the list that it has started with.
+            // A machine that was stopped while its cluster formed keeps its original list.
             boolean unseen = world.recovery.dataUnseen()
                     && world.aws.machines().stream().anyMatch(machine -> machine.data != null && machine.etcd == null);
             long now = world.time.now();
@@ -491,7 +497,7 @@ final class Invariants {
         }
     }
 
-    /** What has lost several instances at once changes nothing, until every loss is confirmed. */
+    /** After the group loses several instances at once, nothing changes until every loss is confirmed. */
     final class LossesAreConfirmed extends Invariant {
         private final Map<Program, Set<InstanceId>> believed = new HashMap<>();
         private final Map<Program, Long> losses = new HashMap<>();
@@ -514,13 +520,12 @@ final class Invariants {
             }
             losses.put(program, since);
             lost.removeIf(id -> !world.expectedSince(id, AwsModel.REMEMBERED));
-            // Before the program has written its first file, only what EC2 says of each instance by itself bears on a
-            // decision.
+            // Until the program has settled, decisions only use EC2's answer about each single instance.
             boolean relevant = lost.size() >= 2 && program.settledBefore;
             if (relevant
                     && round.decision()
                             .filter(LossesAreConfirmed::acts)
-                            // By its own metadata alone.
+                            // Leaving depends only on the node's own metadata.
                             .filter(decision -> decision.reason().rule() != Rule.LEAVE_CLUSTER)
                             .isPresent()) {
                 throw violated(program + " acted on an answer that lacks " + lost + ": "
@@ -531,13 +536,13 @@ final class Invariants {
         private static boolean acts(Decision decision) {
             return decision instanceof Decision.ChangeMembership
                     || decision instanceof Decision.WritePeersFile
-                    // Who confirms during a restore that it holds no old data speaks only of itself.
+                    // During a restore, a node only confirms that it holds no old data itself.
                     || (decision instanceof Decision.WriteMark write
                             && write.mark().restore().isEmpty());
         }
     }
 
-    /** Only a learner that serves, and has what the leader has, gets its vote. */
+    /** A learner is only promoted if it serves and has caught up with the leader. */
     final class VotesAreForThoseInStep extends Invariant {
         private static final int MOST_BEHIND = 1_000;
 
@@ -547,18 +552,18 @@ final class Invariants {
                     || world.disturbedSince(flight.sentAt() - LOOK)) {
                 return;
             }
-            boolean inStep = world.etcd.processes().stream()
+            boolean hasCaughtUp = world.etcd.processes().stream()
                     .anyMatch(process -> process.self().equals(promote.member().id())
                             && process.ready
                             && !process.frozen
                             && leader.disk.lastIndex() - process.disk.lastIndex() <= MOST_BEHIND);
-            if (!inStep) {
+            if (!hasCaughtUp) {
                 throw violated(flight + " gave a vote to a learner that is not in step");
             }
         }
     }
 
-    /** Where the leader's node can make a change that is due, other nodes leave it to it for a while. */
+    /** If the leader's node can make a pending change, the other nodes wait for their turn. */
     final class TheLeadersNodeActs extends Invariant {
         private static final Set<Rule> OF_THE_LEADER =
                 Set.of(Rule.PROMOTE_LEARNER, Rule.REMOVE_STUCK_LEARNER, Rule.CORRECT_PEER_URL);
@@ -596,18 +601,18 @@ final class Invariants {
         }
     }
 
-    /** Where all is as the group wants it, nothing is changed. */
+    /** The program does not change a converged cluster. */
     final class ConvergedIsQuiet extends Invariant {
         @Override
         void sent(InFlight flight) {
-            // A detached instance may still be told to end.
+            // A detached instance may still get a termination notice.
             if (world.convergedFor() >= 0 && flight.program().machine.notice.isEmpty()) {
                 throw violated(flight + " was sent though all had converged");
             }
         }
     }
 
-    /** The program never looks again and again without a pause. */
+    /** The program never runs rounds in a busy loop. */
     final class RoundsTakeTime extends Invariant {
         private static final int MOST_AT_ONCE = 100;
 
@@ -625,7 +630,7 @@ final class Invariants {
         }
     }
 
-    /** Every file that is written is one with which etcd starts, as things are at that moment. */
+    /** etcd would accept every peers file at the moment it is written. */
     final class FilesAreAccepted extends Invariant {
         private long changedAt = Long.MIN_VALUE / 2;
 
@@ -637,7 +642,7 @@ final class Invariants {
             }
         }
 
-        /** Who has just looked does not know. */
+        /** Counts as a change, because a node that has just probed does not know of the stop. */
         @Override
         void stops(SimulatedInstance machine) {
             changedAt = world.time.now();
@@ -654,7 +659,7 @@ final class Invariants {
                 throw violated("etcd cannot read what " + program + " wrote: " + text);
             }
             long since = world.time.now() - LOOK;
-            // Who was paused within a round writes what was right before, and again in the next round.
+            // A program that was paused during a round writes an outdated file, and corrects it in the next round.
             boolean late = changedAt >= since || world.disturbedSince(since) || program.pausedSince(since);
             if (!world.plan.dataSeen() || late || isAnsweredDifferently(file.get())) {
                 return;
@@ -662,8 +667,7 @@ final class Invariants {
             world.launcher
                     .judge(program.machine, file.get())
                     .refusal()
-                    // Where AWS tells wrong addresses, members may not be asked that would have told; a list is wrong
-                    // in itself or not.
+                    // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
                     .filter(why -> !world.weather.awsMixes || why.equals(Launcher.DUPLICATE))
                     .ifPresent(why -> {
                         throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
@@ -692,7 +696,7 @@ final class Invariants {
 
         @Override
         void launches(SimulatedInstance machine) {
-            // Who may not see the data directory cannot know. Without a decision before each start nobody looks.
+            // The program only detects a copy if it can read the data directory and decides before each start.
             boolean looked = world.plan.dataSeen() && world.plan.decidesStarts();
             if (looked && (machine.holdsCopy() || originalServes(machine))) {
                 throw violated("etcd starts on " + machine + " with data that was copied from another node");
@@ -704,7 +708,10 @@ final class Invariants {
             readyAt.put(process, world.time.now());
         }
 
-        /** Whatever the note beside a copy says: before its first start, the original could be seen to serve. */
+        /**
+         * Whether the original was visibly serving before the copy first started, regardless of the note beside the
+         * copy.
+         */
         private boolean originalServes(SimulatedInstance machine) {
             DataDisk data = machine.data;
             if (data == null || data.original == null || !started.add(data)) {
@@ -725,7 +732,7 @@ final class Invariants {
         }
     }
 
-    /** Data of a cluster that the operator gave up never starts again, where AWS could be asked. */
+    /** Data of a cluster that the operator gave up never starts again, if AWS is reachable. */
     final class ReplacedDataStaysDown extends Invariant {
         @Override
         void launches(SimulatedInstance machine) {
@@ -734,11 +741,11 @@ final class Invariants {
                     && world.plan.decidesStarts()
                     // A detached instance has no group, and so no mark.
                     && machine.inGroup
-                    // A pause may come between any look at the mark and the start.
+                    // The program may be paused between reading the mark and starting etcd.
                     && !Objects.requireNonNull(machine.decider).pausedSince(world.time.now() - LOOK)
                     && world.weather.awsFailing == 0
                     && world.weather.awsIsHonest();
-            // Whoever starts has read the mark shortly before.
+            // A node reads the mark shortly before it starts etcd.
             if (known
                     && data != null
                     && world.aws.everySince(
@@ -782,8 +789,8 @@ final class Invariants {
     }
 
     /**
-     * Without {@code --replace}, no cluster is replaced that served when the group was marked, and still did when the first of its nodes
-     * gave it up, unless it had lost the data of a quorum.
+     * Without {@code --replace}, a restore never replaces a serving cluster, unless a quorum has lost its data. Serving
+     * means that it served both when the group was marked and when the first node gave it up.
      */
     final class OnlyALostClusterIsReplaced extends Invariant {
         private final List<Long> commits = new ArrayList<>();
@@ -815,7 +822,7 @@ final class Invariants {
         }
     }
 
-    /** How many other voters than that of this machine have their data. */
+    /** Counts the other voters that still have their data. */
     private long othersWithData(List<Member> voters, SimulatedInstance machine) {
         return voters.stream()
                 .filter(voter -> !hasDataOf(machine, voter))
@@ -828,7 +835,7 @@ final class Invariants {
         return !machine.state.terminal() && machine.hasDataOf(voter.id());
     }
 
-    /** The program never gives away data without which the others are no quorum. */
+    /** The program never gives up data that the quorum needs. */
     final class NeededDataStays extends Invariant {
         private final Set<ClusterId> served = new HashSet<>();
 
@@ -885,7 +892,7 @@ final class Invariants {
             }
         }
 
-        /** Whether the same member serves from another disk, which has all that this one has. */
+        /** Whether the same member serves from another disk whose log is at least as long. */
         private boolean servesElsewhere(DataDisk data) {
             return world.etcd.processes().stream()
                     .filter(process -> process.ready
@@ -903,7 +910,7 @@ final class Invariants {
         }
     }
 
-    /** A healthy voter whose end a hook holds up leaves only when the group has all the voters that it wants without it. */
+    /** A healthy voter held by the terminate hook only leaves when the other voters reach the desired capacity. */
     final class AVoteIsKeptUntilItIsReplaced extends Invariant {
         private final Map<SimulatedInstance, Long> endsSince = new HashMap<>();
         private long electedAt;
@@ -921,13 +928,13 @@ final class Invariants {
                     && remove.member().voter()
                     && own != null
                     && own.ready
-                    // Before that it may have seen that its etcd had not started, or did not hear the leader.
+                    // Otherwise the program may have seen its etcd before it had started or found a leader.
                     && Math.max(own.startedAt, electedAt) < flight.sentAt() - LOOK
                     && !own.frozen
                     && world.reachable(leader, own.self())
                     && own.self().equals(remove.member().id());
             boolean held = world.plan.hooks()
-                    // Who does not hear its own etcd in time takes it for unhealthy.
+                    // The program considers its own etcd unhealthy if the probe times out.
                     && !flight.program().missedSince(lookedSince(flight))
                     && world.weather.awsIsHonest()
                     && isTerminating(machine)
@@ -962,7 +969,7 @@ final class Invariants {
         }
     }
 
-    /** If a quorum of intact disks is on machines that run, and all faults have stopped, that cluster soon serves. */
+    /** After all faults have stopped, a cluster soon serves if running machines have a quorum of intact disks. */
     final class IntactDataServesAgain extends Invariant {
         private static final long SOON = 60_000;
 
@@ -982,9 +989,12 @@ final class Invariants {
         }
     }
 
-    /** A voter whose instance EC2 does not know is not removed before that has been so for a while since it last served. */
+    /**
+     * A voter whose instance is unknown to EC2 is only removed after a waiting period, counted from when it last
+     * served.
+     */
     final class AProofBeginsAtTheEnd extends Invariant {
-        /** Since when a program's questions to a host have had no answer. They may have been lost while it still served. */
+        /** When a program's probes of a host began to fail. They may have been lost while the host still served. */
         private final Map<Map.Entry<Program, SimulatedInstance>, Long> unanswered = new HashMap<>();
 
         @Override
@@ -1017,7 +1027,7 @@ final class Invariants {
         }
     }
 
-    /** After all faults have stopped, the members are what the group wants within a bounded time. */
+    /** After all faults have stopped, the members match the group within a bounded time. */
     final class ConvergesInTheEnd extends Invariant {
         @Override
         void over() {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** What an etcd does at its start with what is in its data directory and in the peers file. */
+/** Models how etcd starts from its data directory and the peers file. */
 final class Launcher {
     static final String TOKEN = "etcd-cluster";
     static final String DUPLICATE = "--initial-cluster has duplicate URLs";
@@ -24,16 +24,16 @@ final class Launcher {
     private final UnaryOperator<Address> names;
 
     /**
-     * Starts etcds of that model.
+     * Creates a launcher for the model.
      *
-     * @param names the address behind a DNS name
+     * @param names resolves DNS names
      */
     Launcher(EtcdModel etcd, UnaryOperator<Address> names) {
         this.etcd = etcd;
         this.names = names;
     }
 
-    /** Starts etcd on a machine where none runs; why it has ended at once, if it has. */
+    /** Starts etcd on a machine that runs none. Returns the reason if etcd exits at once. */
     Optional<String> start(SimulatedInstance machine) {
         Optional<PeersFileText> file = Optional.ofNullable(machine.peersFile).flatMap(PeersFileText::parse);
         if (file.isEmpty()) {
@@ -41,7 +41,7 @@ final class Launcher {
         }
         Judgement judged = judge(machine, file.get());
         judged.fresh().ifPresent(fresh -> {
-            // The program has noted this instance in the directory before etcd was there.
+            // The program noted this instance in the directory before etcd started.
             fresh.writtenOn = machine.id;
             machine.data = fresh;
         });
@@ -51,7 +51,7 @@ final class Launcher {
         return judged.refusal();
     }
 
-    /** What etcd would make of that file: the data it would begin with if it has none, or why it would not start. */
+    /** etcd's response to a peers file: its initial data if it has none yet, or the reason why it would not start. */
     record Judgement(Optional<DataDisk> fresh, Optional<String> refusal) {
         static Judgement no(String why) {
             return new Judgement(Optional.empty(), Optional.of(why));
@@ -62,7 +62,7 @@ final class Launcher {
         }
     }
 
-    /** Judges a file for a machine, as things are at this moment. */
+    /** Checks whether etcd would start with this file on the machine now. */
     Judgement judge(SimulatedInstance machine, PeersFileText file) {
         if (machine.data != null) {
             return new Judgement(Optional.empty(), Optional.empty());

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The model of etcd by itself. */
+/** Runs the etcd model without the rest of the simulation. */
 final class ModelledEtcd implements CalibratedEtcd, EtcdModel.Watcher {
     private final VirtualTime time = new VirtualTime();
     private final EtcdModel etcd;
@@ -55,7 +55,7 @@ final class ModelledEtcd implements CalibratedEtcd, EtcdModel.Watcher {
         long until = time.now() + millis;
         time.after(millis, () -> {});
         while (time.step(until)) {
-            // All that happens until then.
+            // Runs all events up to that time.
         }
     }
 

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** Without its guards the program breaks an invariant: so the invariants, and the schedules, are worth something. */
+/** Checks that the invariants and schedules detect bugs: switching off a guard must violate an invariant. */
 @Tag("exhaustive")
 final class MutantsTest {
-    /** The seeds within which each is caught. */
+    /** The number of seeds to try for each guard. */
     private static final long SEEDS = 60;
 
     private static final Logger PROGRAM = (Logger) LoggerFactory.getLogger("io.etcdaws");
@@ -45,8 +45,8 @@ final class MutantsTest {
     }
 
     /**
-     * Without this guard, or without it and the one that {@link Hunts} names beside it, where each of the two alone is enough. One
-     * guard cannot be shown so, see the next test; and what is etcd's own is no guard of ours.
+     * Switches off the guard, and any redundant guard that {@link Hunts} names for it. Two guards are excluded: the
+     * next test explains one, and the other is etcd's own check.
      */
     @ParameterizedTest
     @EnumSource(
@@ -58,8 +58,8 @@ final class MutantsTest {
     }
 
     /**
-     * Why no schedule needs the guard of a promotion: a cluster that serves with quorum keeps it when a learner that serves gets its vote,
-     * whatever the number of voters. The guard says no only where this node reaches fewer of them than the leader does.
+     * Shows why no schedule needs the promotion guard: promoting a healthy learner never costs a cluster its quorum.
+     * The guard only fires if this node reaches fewer voters than the leader does.
      */
     @Test
     void aHealthyLearnersVoteNeverCostsAQuorum() {

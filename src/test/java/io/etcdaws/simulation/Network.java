@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Which machine's packets reach which other machine. A machine always reaches itself. */
+/** Models connectivity between machines. A machine always reaches itself. */
 final class Network {
     private record Way(Address from, Address to) {}
 
@@ -31,14 +31,14 @@ final class Network {
         cut.clear();
     }
 
-    /** Whether a question gets there and its answer back. */
+    /** Whether packets pass in both directions. */
     boolean connected(Address one, Address other) {
         return one.equals(other)
                 || cut.isEmpty()
                 || !(cut.contains(new Way(one, other)) || cut.contains(new Way(other, one)));
     }
 
-    /** Since when the connection has been as it is, in milliseconds since the beginning. */
+    /** When the connection last changed, in milliseconds since the beginning. */
     long since(Address one, Address other) {
         return Math.max(
                 changedAt.getOrDefault(new Way(one, other), 0L), changedAt.getOrDefault(new Way(other, one), 0L));

@@ -8,20 +8,21 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One schedule before it runs.
+ * The parameters of one schedule.
  *
- * @param seed of all that is random while it runs
- * @param nodes how many instances the group wants at first
- * @param version of etcd
- * @param mode of the program
+ * @param seed the seed for all randomness during the run
+ * @param nodes the initial desired capacity
+ * @param version the etcd version
+ * @param mode the program's mode
  * @param joinAs how nodes are added
  * @param hooks whether the group has lifecycle hooks
- * @param addressesReused whether a new instance may get the address of one that has ended
- * @param forgetful whether EC2 forgets instances as soon as they have ended
- * @param dataSeen whether the program may see etcd's data directory
- * @param decidesStarts whether a one-shot run decides before each start of etcd; else the periodic mode says once when it may start
- * @param named whether the group takes over a cluster whose members have DNS names and names of their own
- * @param steps what is done to the group, by time
+ * @param addressesReused whether a new instance may get the address of a terminated one
+ * @param forgetful whether EC2 forgets terminated instances at once
+ * @param dataSeen whether the program can read etcd's data directory
+ * @param decidesStarts whether a one-shot run decides before each start of etcd; otherwise periodic mode signals once
+ *     that etcd may start
+ * @param named whether the group takes over a cluster whose members have DNS names and custom names
+ * @param steps the faults, ordered by time
  * @param quietAt when all faults stop, in milliseconds
  */
 record Plan(
@@ -45,9 +46,9 @@ record Plan(
     private static final long AFTER = 5_000;
 
     Plan {
-        // A program that ends has nobody who would say that etcd may start again.
+        // One-shot mode exits, so it must run again before each start of etcd.
         decidesStarts |= mode == Mode.ONCE || named;
-        // An operator who installs the program beside an etcd that runs names its data directory.
+        // An operator who installs the program beside a running etcd configures its data directory.
         dataSeen |= named;
         steps = steps.stream().sorted(Comparator.comparingLong(Step::at)).toList();
     }
@@ -57,7 +58,7 @@ record Plan(
         SplittableRandom random = new SplittableRandom(seed);
         long spread = random.nextInt(3) == 0 ? EARLY : EARLY + SPREAD;
         int count = random.nextInt(MOST_STEPS + 1);
-        // Small groups come first: they find as much, and take a fraction of the time.
+        // Prefer small groups: they find as many bugs in a fraction of the time.
         int nodes = fewest + Math.min(random.nextInt(most - fewest + 1), random.nextInt(most - fewest + 1));
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -81,7 +82,6 @@ record Plan(
                 count == 0 ? EARLY : spread + AFTER);
     }
 
-    /** Whether one of these is done to the group. */
     boolean has(Step.Kind... kinds) {
         return steps.stream().map(Step::kind).anyMatch(List.of(kinds)::contains);
     }
@@ -103,7 +103,6 @@ record Plan(
                 quietAt);
     }
 
-    /** In one line. */
     String describe() {
         return nodes + " nodes, etcd " + version.text + ", " + mode + ", join-as " + joinAs + (hooks ? ", hooks" : "")
                 + (addressesReused ? ", addresses reused" : "") + (forgetful ? ", EC2 forgets at once" : "")

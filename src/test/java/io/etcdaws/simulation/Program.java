@@ -43,8 +43,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running copy of the program: put together as {@code cli.Assembly} does it, with the world's ports in place of HTTP and the
- * disk. When it crashes, nothing reaches it any more, and what it has sent goes its way.
+ * One running copy of the program, assembled as in {@code cli.Assembly} but with simulated HTTP and disk. After a crash
+ * it receives nothing, but the requests it has sent are still delivered.
  */
 final class Program {
     static final Duration INTERVAL = Duration.ofSeconds(30);
@@ -91,13 +91,12 @@ final class Program {
     private long missedAt = Long.MIN_VALUE / 2;
     private Set<Guard> firedBefore = Set.of();
 
-    /** When the round that goes on, or went on last, began to look. */
+    /** When the current or most recent round began. */
     long roundBegan;
 
     /** Whether the file was in place before this round. */
     boolean settledBefore;
 
-    /** The last round, if there was one. */
     @Nullable
     Round last;
 
@@ -109,9 +108,9 @@ final class Program {
     }
 
     /**
-     * A copy of the program that may only look.
+     * Creates a copy of the program that may only observe.
      *
-     * @param looked told what it has seen, or nothing if it has failed
+     * @param looked receives the observation, or empty on failure
      */
     Program(Simulation world, SimulatedInstance machine, Mode mode, long seed, Consumer<Optional<Observation>> looked) {
         this.looked = looked;
@@ -188,12 +187,12 @@ final class Program {
                 5);
     }
 
-    /** The machine's clock that may be set at any time. */
+    /** The wall clock, which may jump at any time. */
     private Instant wallClock() {
         return EPOCH.plusMillis(machine.wallAhead + world.time.now());
     }
 
-    /** The machine's clock that nobody sets. */
+    /** The monotonic clock. */
     private long nanoTime() {
         return TimeUnit.MILLISECONDS.toNanos(world.time.now());
     }
@@ -202,7 +201,7 @@ final class Program {
         return Duration.ofMillis((long) (pause.toMillis() * (0.9 + 0.2 * random.nextDouble())));
     }
 
-    // Life and death.
+    // Crashes and pauses.
 
     boolean isPeriodic() {
         return mode == Mode.PERIODIC;
@@ -212,12 +211,12 @@ final class Program {
         return alive;
     }
 
-    /** Has it crash at one of its next calls to anything outside of it. */
+    /** Schedules a crash after the given number of external calls. */
     void crashAfter(int calls) {
         callsUntilCrash = calls;
     }
 
-    /** Has it pause for that many milliseconds after so many calls of its next membership change. */
+    /** Schedules a pause after the given number of calls in the next membership change. */
     void pauseInChange(int calls, long millis) {
         callsUntilPause = calls;
         pause = millis;
@@ -230,7 +229,7 @@ final class Program {
         }
     }
 
-    /** Counts a call; whether the program is still there to make it. */
+    /** Counts a call. Returns whether the program is still alive to make it. */
     boolean calls() {
         if (alive && callsUntilCrash >= 0 && callsUntilCrash-- == 0) {
             world.crash(this);
@@ -238,7 +237,7 @@ final class Program {
         return alive;
     }
 
-    /** Has it take note of an answer: now, once it goes on, or never, if it does not live. */
+    /** Delivers an answer. A paused program gets it when it resumes, and a dead one never does. */
     void hears(Runnable answer) {
         world.time.as(process, () -> {
             if (alive) {
@@ -256,7 +255,7 @@ final class Program {
         return process.stopped();
     }
 
-    /** Goes on with all that has reached it meanwhile. */
+    /** Resumes the program and delivers everything that arrived during the pause. */
     void goOn() {
         pausedAt = world.time.now();
         world.time.goOn(process);
@@ -267,7 +266,7 @@ final class Program {
         return paused() || pausedAt >= moment;
     }
 
-    /** From now on, nothing reaches it. */
+    /** Kills the program, so that it receives nothing more. */
     void die() {
         if (alive) {
             alive = false;
@@ -283,17 +282,17 @@ final class Program {
         }
     }
 
-    /** An etcd that would have answered was not reached, since messages were lost or late. */
+    /** Records that lost or late messages hid an etcd that would have answered. */
     void missed() {
         missedAt = world.time.now();
     }
 
-    /** Whether that has happened at any time since that moment. */
+    /** Whether {@link #missed} was called since that moment. */
     boolean missedSince(long moment) {
         return missedAt >= moment;
     }
 
-    /** Which of these guards have said no in this round, and not in the one before. */
+    /** The guards that fired in this round but not in the previous one. */
     Set<Guard> newly(Set<Guard> fired) {
         Set<Guard> newly = EnumSet.noneOf(Guard.class);
         newly.addAll(fired);
@@ -347,7 +346,6 @@ final class Program {
         public void changed(Audit audit) {}
     }
 
-    /** The last decision, if there was one. */
     Optional<Decision> decision() {
         return Optional.ofNullable(last).flatMap(Round::decision);
     }

@@ -195,7 +195,7 @@ final class RealEtcd implements CalibratedEtcd {
                 .join();
     }
 
-    /** What {@code etcdctl} prints where it succeeds; else nothing. */
+    /** Returns the output of {@code etcdctl}, or an empty string if it fails. */
     private String control(int millis, int via, String... command) {
         String said = said(millis, via, command);
         return said.startsWith(FAILED) ? "" : said;
@@ -209,7 +209,7 @@ final class RealEtcd implements CalibratedEtcd {
                     "--dial-timeout=1s",
                     "--command-timeout=" + millis + "ms"));
             all.addAll(List.of(command));
-            // Since 3.6 it logs each attempt beside what it prints.
+            // Since 3.6, etcdctl also logs each attempt to stderr.
             Path log = directory.resolve("etcdctl.log");
             ProcessBuilder builder = new ProcessBuilder(all).redirectError(log.toFile());
             builder.environment().put("ETCDCTL_API", "3");

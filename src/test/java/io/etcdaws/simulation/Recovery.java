@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Whether the group can still recover by itself. What needs an operator is no violation, but only if the faults alone caused it.
+ * Decides whether the group can still recover by itself. Needing an operator is a violation unless the faults alone
+ * caused it.
  */
 final class Recovery {
     private final Simulation world;
@@ -28,21 +29,23 @@ final class Recovery {
         this.world = world;
     }
 
-    /** Notes that a disk was lost, copied or set back. A fault that is only planned excuses nothing. */
+    /**
+     * Records that a disk was lost, copied or rolled back. A fault that is only planned does not excuse a violation.
+     */
     void struck(Kind diskFault) {
         diskFaults.add(diskFault);
     }
 
     /**
-     * Whether faults took so many machines or disks that no cluster can have quorum again without the operator. On a machine
-     * that the group does not hold nobody starts etcd.
+     * Whether so many machines or disks were lost that no cluster can regain quorum without an operator. etcd is not
+     * restarted on machines outside the group.
      */
     private boolean dataWereLost() {
         Optional<Entry> latest = Entry.newest(disksThatRun().filter(disk -> !world.aws.isGivenUp(disk.cluster)))
                 .or(() -> Entry.newest(disksThatRun()))
                 .or(() -> Entry.newest(disks(world.machines())));
         if (latest.isEmpty()) {
-            // Whoever has seen members of a cluster forms none.
+            // A program that has seen members of a cluster does not form a new one.
             return programsOfTheGroup().anyMatch(Recovery::hasSeenCluster);
         }
         List<Member> voters = latest.get().state().voters();
@@ -67,7 +70,7 @@ final class Recovery {
                 .isPresent();
     }
 
-    /** Whether a machine has a member's data, as it has written them. A copy of another one's never starts. */
+    /** Whether a machine has a member's data intact. A copy does not count, because it never starts. */
     private static boolean isIntact(SimulatedInstance machine, Member member) {
         return machine.data != null
                 && machine.data.self.equals(member.id())
@@ -76,8 +79,8 @@ final class Recovery {
     }
 
     /**
-     * Whether a machine may yet start a member for the first time. Another that is left must know of it, and so let it join: the leader
-     * that committed the addition may be gone.
+     * Whether a machine can still start a member for the first time. A surviving member must list it, because the
+     * leader that committed the addition may be gone.
      */
     private boolean mayStart(SimulatedInstance machine, Member member) {
         return machine.data == null
@@ -92,7 +95,7 @@ final class Recovery {
                                 !other.state.terminal() && other.data != null && other.data.lists(member.id()));
     }
 
-    /** Whether something was done after which only an operator can help, who would have to be told what is on the disks. */
+    /** Whether the faults have left a state that only an operator can repair. */
     boolean needsOperator() {
         return diskLostUnseen()
                 || movedAmongOthers()
@@ -106,7 +109,7 @@ final class Recovery {
                 || dataWereLost();
     }
 
-    /** A member is listed at its old address, and other faults may have taken the voters that could correct that. */
+    /** A member is listed at its old address, and other faults may have disabled the voters that could correct it. */
     private boolean movedAmongOthers() {
         return world.plan.steps().size() > 1
                 && world.aws.machines().stream()
@@ -116,14 +119,14 @@ final class Recovery {
                                 .anyMatch(member -> member.isAt(old)));
     }
 
-    /** A disk was set back: its member has forgotten what it acknowledged, and nobody can know. */
+    /** Whether a disk was rolled back. Its member has lost acknowledged writes, and the program cannot detect that. */
     boolean diskRolledBack() {
         return diskFaults.contains(Kind.ROLL_BACK_DISK);
     }
 
     /**
-     * One-shot runs alone leave no mark on the group. So an answer of AWS that lacks instances, unseen data, or an etcd that does not start
-     * for long, because the disk is full or the program hangs, can hide a cluster.
+     * One-shot runs do not mark the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
+     * unreadable data, or an etcd start delayed by a full disk or a hung program.
      */
     boolean hiddenFromOneShots() {
         return world.plan.mode() == Mode.ONCE
@@ -133,12 +136,12 @@ final class Recovery {
                         || !world.weather.awsIsHonest());
     }
 
-    /** A disk was lost, copied or set back where the program may not look at it. */
+    /** Whether a disk that the program cannot read was lost, copied or rolled back. */
     boolean diskLostUnseen() {
         return !world.plan.dataSeen() && !diskFaults.isEmpty();
     }
 
-    /** A cluster all of whose data is on machines that the group does not hold: from within the group nobody sees it. */
+    /** Whether all of a cluster's data is on machines outside the group, where no node can see it. */
     private boolean allOutside() {
         return world.leader()
                 .map(leading -> world.etcd.processes().stream()
@@ -155,14 +158,17 @@ final class Recovery {
                         .isPresent());
     }
 
-    /** Whether the data are a member's, by the newest list that is left: those of a removed one must not be used again. */
+    /** Whether the newest surviving list contains the data's member. A removed member's data must not be reused. */
     boolean isListed(DataDisk data) {
         return newestEntry(data.cluster)
                 .filter(newest -> newest.state().find(data.self).isEmpty())
                 .isEmpty();
     }
 
-    /** A terminating node has written a peers file, and cannot see whether etcd has made data with it. No cluster may form beside it. */
+    /**
+     * A terminating node has written a peers file, and cannot see whether etcd has made data with it. No cluster may
+     * form beside it.
+     */
     private boolean unseenDataIsHeld() {
         return dataUnseen()
                 && world.leader().isEmpty()
@@ -192,7 +198,7 @@ final class Recovery {
                 && !(dataUnseen() && firstListIsVoid());
     }
 
-    /** Whether a quorum of a cluster's voters have their data, as it was, on machines of the group that run. */
+    /** Whether a quorum of a cluster's voters have intact data on running machines of the group. */
     private boolean isQuorumIntact() {
         Optional<Entry> latest =
                 Entry.newest(disksThatRun().filter(disk -> disk.decided() && !world.strays.contains(disk.cluster)));
@@ -210,7 +216,9 @@ final class Recovery {
         return intact >= ClusterView.quorumOf(voters.size());
     }
 
-    /** Without a mark, a node that has lost its disk may form the cluster again, with the same ids and none of the data. */
+    /**
+     * Without a mark, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
+     */
     private boolean hasBegunAgain(SimulatedInstance machine) {
         return diskFaults.contains(Kind.LOSE_DISK)
                 && world.aws.mark.isEmpty()
@@ -218,7 +226,9 @@ final class Recovery {
                 && !machine.data.decided();
     }
 
-    /** Only these know who the voters are: a leader may end before it has told the others of its last change. */
+    /**
+     * Only these disks determine the voters, because a leader may terminate before the others learn of its last change.
+     */
     private Stream<DataDisk> disksThatRun() {
         return disks(
                 world.aws.machines().stream().filter(SimulatedInstance::runs).toList());
@@ -228,14 +238,14 @@ final class Recovery {
         return machines.stream().flatMap(machine -> Stream.ofNullable(machine.data));
     }
 
-    /** The newest entry of a cluster that is known to be committed, on whatever disk. */
+    /** The newest entry of a cluster that any disk records as committed. */
     Optional<Entry> newestEntry(ClusterId cluster) {
         return Entry.newest(disks(world.machines()).filter(disk -> disk.cluster.equals(cluster)));
     }
 
     /**
-     * No cluster serves, and no machine has data of the one that the mark names: its nodes form no other, and wait. A member that was
-     * cut off before the first election has no data either.
+     * No cluster serves, and no machine has data of the marked cluster, so the nodes wait. A member that was isolated
+     * before the first election counts as having no data.
      */
     boolean isAllLost() {
         return world.leader().isEmpty()
@@ -251,7 +261,7 @@ final class Recovery {
                         .isPresent();
     }
 
-    /** A dead member whose name and address lead to no instance is somebody else's, as far as the program can know. */
+    /** The program must treat a dead member as foreign if its name and address match no instance. */
     private boolean strangerIsGone() {
         return world.plan.named()
                 && world.leader().stream()
@@ -262,16 +272,16 @@ final class Recovery {
     }
 
     /**
-     * Whether a node may have data that nobody sees: where the data directory is not named, before its etcd has started, as long as
-     * there is no mark.
+     * Whether a node's data may be undetectable until its etcd starts: the data directory is unknown and there is no
+     * mark.
      */
     boolean dataUnseen() {
         return !world.plan.dataSeen() && world.aws.mark.isEmpty();
     }
 
     /**
-     * Nodes have started with a first list that cannot form a cluster any more: others have started with another one, or too few of
-     * its instances are left. The program says so, and an operator must say that such a node's data count for nothing.
+     * Whether nodes have started with an initial cluster that can no longer form, because others used another list or
+     * too few instances remain. The program reports this, and an operator must discard the data.
      */
     private boolean firstListIsVoid() {
         List<DataDisk> waiting = world.etcd.processes().stream()
@@ -294,8 +304,8 @@ final class Recovery {
     }
 
     /**
-     * A member that the list calls "never started" although it has run: a voter lost its disk before it told its client URL, or a
-     * disk was set back to before that.
+     * Whether a member is listed as never started although it has run. Either a voter lost its disk before it published
+     * its client URL, or a disk was rolled back to that point.
      */
     private boolean emptyMember() {
         return (world.panicked || diskRolledBack())
@@ -304,7 +314,10 @@ final class Recovery {
                         .anyMatch(member -> !member.started() && (member.voter() || diskRolledBack()));
     }
 
-    /** A learner that serves outside of the group is not promoted, and stays as long as every instance of the group has a member. */
+    /**
+     * A learner that serves outside of the group is not promoted, and stays as long as every instance of the group has
+     * a member.
+     */
     private boolean learnerInNobodysWay() {
         boolean outside = world.etcd.processes().stream()
                 .anyMatch(process -> process.own().filter(Member::learner).isPresent() && !process.machine.inGroup);

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who restores a snapshot on a machine: the steps of {@code restore.Restore}, with the program's own looks and rules.
- * Whatever kills the command, the operator runs it again.
+ * Models an operator who restores a snapshot. It follows the steps of {@code restore.Restore}, with the program's own
+ * observations and rules. If the command is killed, the operator runs it again.
  */
 final class RestoreCommand {
     private static final long TAKES = 500;
@@ -76,7 +76,7 @@ final class RestoreCommand {
         }
     }
 
-    /** It is killed; the operator runs it again. */
+    /** Kills the command. The operator runs it again later. */
     void kill() {
         end("is killed");
         world.time.after(RUN_AGAIN, () -> new RestoreCommand(world, machine, replace).run());

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
-/** Runs as many schedules as are wanted, on all cores, and tells what they went through. See {@code scripts/simulate}. */
+/** Runs schedules on all cores and reports their coverage. See {@code scripts/simulate}. */
 public final class Simulate {
     private Simulate() {}
 
     /**
-     * Runs them with guards that can be counted.
+     * Runs the schedules with instrumented guards.
      *
-     * @param arguments how many seeds, the first, the fewest nodes, the most; 0 seeds to tell of the first seed alone; or
-     *     {@code explore} and how many faults
+     * @param arguments the number of seeds (0 prints the transcript of the first seed), the first seed, and the minimum
+     *     and maximum number of nodes; or {@code explore} and the number of faults
      */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         if (arguments[0].equals("explore")) {
@@ -44,9 +44,9 @@ public final class Simulate {
         }
     }
 
-    /** Called in the guarded program; whether a seed failed. */
+    /** Runs the schedules in the instrumented program. Returns whether a seed failed. */
     public static boolean run(long seeds, long from, int fewest, int most) throws InterruptedException {
-        // What the program logs would be a hundred lines a schedule.
+        // The program would log a hundred lines per schedule.
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLoggerList()
                 .forEach(logger -> logger.setLevel(Level.OFF));
@@ -94,7 +94,7 @@ public final class Simulate {
         }
     }
 
-    /** Tells of one seed, as short as it can be; whether it fails. */
+    /** Prints the transcript of one seed, after shrinking a failing plan. Returns whether the seed fails. */
     private static boolean tell(long seed, int fewest, int most) {
         Plan plan = Plan.of(seed, fewest, most);
         Stage stage = Stage.create();
@@ -107,7 +107,7 @@ public final class Simulate {
         return violation.isPresent();
     }
 
-    /** A plan that breaks the same invariant, without the steps that it fails without, and with as few nodes as possible. */
+    /** Reduces a plan to the fewest steps and nodes that still violate the same invariant. */
     private static Plan shrink(Plan plan, String invariant, Stage stage) {
         Predicate<Plan> fails = candidate -> Simulation.run(candidate, stage, new Coverage())
                 .filter(found -> found.invariant.equals(invariant))

@@ -24,13 +24,12 @@ final class SimulatedInstance {
     /** Whether its auto scaling group counts it among its instances. */
     boolean inGroup;
 
-    /** Its lifecycle state in the group. */
     String lifecycle = "Pending";
 
-    /** What ends its last wait at a lifecycle hook. */
+    /** The timeout of its most recent wait at a lifecycle hook. */
     VirtualTime.@Nullable Event hookTimeout;
 
-    /** When that wait has begun. */
+    /** When that wait began. */
     long waitsSince;
 
     Optional<Notice> notice = Optional.empty();
@@ -48,7 +47,7 @@ final class SimulatedInstance {
     @Nullable
     Program lockedBy;
 
-    /** The one-shot run that has last allowed etcd to start. */
+    /** The one-shot run that last allowed etcd to start. */
     @Nullable
     Program decider;
 
@@ -56,47 +55,47 @@ final class SimulatedInstance {
     @Nullable
     RestoreCommand restore;
 
-    /** Whether that has the lock. */
+    /** Whether the restore holds the lock. */
     boolean lockedByRestore;
 
-    /** The data that it has made, and not put in place. */
+    /** The data that the restore has prepared but not yet put in place. */
     @Nullable
     DataDisk prepared;
 
-    /** Whether that is in place, and the restore has not ended. */
+    /** Whether an unfinished restore has put its data in place. */
     boolean placed;
 
     /** When etcd was last allowed to start, in milliseconds. */
     long allowedAt = Long.MIN_VALUE / 2;
 
-    /** Whether the file was put in place, or found right, since this machine has started. */
+    /** Whether the peers file was written or found up to date since the last boot. */
     boolean fileReady;
 
-    /** Of a machine outside of AWS: whether its member's name looks like an instance's id. */
+    /** For a machine outside AWS: whether its member's name looks like an instance id. */
     boolean namedLikeAnInstance;
 
-    /** Since when its etcd has hung or been down; never if it has not. */
+    /** When its etcd hung or went down; {@code Long.MAX_VALUE} if it has not. */
     long goneSince = Long.MAX_VALUE;
 
-    /** The name of its member, if an operator has formed the cluster before the program came. */
+    /** Its member's name, if an operator formed the cluster before installing the program. */
     Optional<String> givenName = Optional.empty();
 
-    /** The cluster that the operator gives up, in the unit of etcd. */
+    /** The cluster that {@code --force-new-cluster} names in etcd's unit. */
     Optional<String> givenUp = Optional.empty();
 
-    /** Until when the whole machine does nothing, in milliseconds since the beginning. Then it answers nobody. */
+    /** When the paused machine resumes, in milliseconds since the beginning. It does not answer until then. */
     long pausedUntil;
 
-    /** Until when the service manager does not start etcd. */
+    /** The service manager does not start etcd before this time. */
     long etcdDisabledUntil;
 
-    /** When it has last booted, in milliseconds since the beginning. */
+    /** When it last booted, in milliseconds since the beginning. */
     long bootedAt;
 
     /** How far its wall clock is ahead, in milliseconds. */
     long wallAhead;
 
-    /** Whether the disk refuses the peers file. */
+    /** Whether writing the peers file fails. */
     boolean fileUnwritable;
 
     SimulatedInstance(InstanceId id, Address address, String zone) {
@@ -105,7 +104,7 @@ final class SimulatedInstance {
         this.zone = zone;
     }
 
-    /** The copies of the program that stay. */
+    /** The copies of the program that run in periodic mode. */
     List<Program> periodic() {
         return programs.stream().filter(Program::isPeriodic).toList();
     }

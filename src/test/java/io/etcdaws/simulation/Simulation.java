@@ -39,8 +39,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One schedule: a group of machines, each with the real program and a modelled etcd, from the first instance's launch until all
- * faults have stopped and the group has converged. Everything happens on one thread, and in the same way each time.
+ * One schedule: a group of machines, each with the real program and a modelled etcd, from the first instance's launch
+ * until all faults have stopped and the group has converged. Everything happens on one thread, and in the same way each
+ * time.
  */
 final class Simulation implements EtcdModel.Watcher {
     /** How long after the last fault the group may take to converge, in milliseconds. */
@@ -67,13 +68,13 @@ final class Simulation implements EtcdModel.Watcher {
     /** Clusters that operators have formed by mistake. */
     final Set<ClusterId> strays = new HashSet<>();
 
-    /** Machines that are none of AWS's. */
+    /** Machines outside AWS. */
     final List<SimulatedInstance> outsiders = new ArrayList<>();
 
     /** Whether all faults have stopped. */
     boolean quiet;
 
-    /** Whether an etcd has ended because its log and the leader's do not fit. */
+    /** Whether an etcd has exited because its log does not match the leader's. */
     boolean panicked;
 
     private final Faults faults = new Faults(this);
@@ -101,7 +102,7 @@ final class Simulation implements EtcdModel.Watcher {
         this.launcher = new Launcher(etcd, this::resolve);
     }
 
-    /** Runs a schedule; the violation it ended with, if it did. */
+    /** Runs a schedule and returns its violation, if any. */
     static Optional<Violation> run(Plan plan, Stage stage, Coverage coverage) {
         return new Simulation(plan, stage, coverage, null).run();
     }
@@ -116,7 +117,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** Runs a schedule, and tells what happens. */
+    /** Runs a schedule and writes a transcript. */
     static Optional<Violation> tell(Plan plan, Stage stage, Consumer<String> transcript) {
         return new Simulation(plan, stage, new Coverage(), transcript).run();
     }
@@ -141,14 +142,14 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** Tells all invariants what happens. */
+    /** Passes an event to all invariants. */
     void each(Consumer<Invariant> look) {
         for (Invariant invariant : invariants) {
             check(() -> look.accept(invariant));
         }
     }
 
-    /** Keeps the first violation: futures swallow what is thrown into them. */
+    /** Stores the first violation, because futures swallow exceptions. */
     private void check(Runnable look) {
         if (violation.isEmpty()) {
             try {
@@ -181,9 +182,9 @@ final class Simulation implements EtcdModel.Watcher {
         note("world", "all faults stop");
     }
 
-    // What there is.
+    // Queries.
 
-    /** Where the etcd at an address is asked. */
+    /** The client and peer URLs of the etcd at an address. */
     Endpoint endpoint(Address address) {
         return new Endpoint(address, "http://" + address + ":2379", "http://" + address + ":2380");
     }
@@ -193,7 +194,7 @@ final class Simulation implements EtcdModel.Watcher {
                 .anyMatch(process -> process.self().equals(member) && etcd.reach(from, process));
     }
 
-    /** The machine that has an address now, of AWS or another. */
+    /** The machine that currently has the address, inside or outside AWS. */
     Optional<SimulatedInstance> machineAt(Address address) {
         for (SimulatedInstance outsider : outsiders) {
             if (outsider.address.equals(address)) {
@@ -203,14 +204,14 @@ final class Simulation implements EtcdModel.Watcher {
         return aws.machineAt(address);
     }
 
-    /** All machines that there have been. */
+    /** All machines, including terminated ones. */
     List<SimulatedInstance> machines() {
         List<SimulatedInstance> all = new ArrayList<>(aws.machines());
         all.addAll(outsiders);
         return all;
     }
 
-    /** Whether the group has wanted an instance for so many milliseconds. */
+    /** Whether the group has expected the instance throughout the last {@code millis}. */
     boolean expectedSince(InstanceId id, long millis) {
         return aws.everySince(
                 millis, group -> group.find(id).filter(Instance::expected).isPresent());
@@ -218,7 +219,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     // Disturbances.
 
-    /** Something has happened to the machines or between them that nobody could know of before. */
+    /** Records a machine or network event that the program could not foresee. */
     void disturbed() {
         disturbedAt = time.now();
         changed();
@@ -230,7 +231,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     void whenThawed(EtcdProcess process, Runnable arrival) {
-        // What waits in a frozen process's socket may be read when it goes on, though nobody waits for it any more.
+        // A frozen process may read a buffered request when it resumes, even if the client has given up.
         if (random.nextBoolean()) {
             thawed.add(() -> {
                 if (process.machine.etcd == process) {
@@ -250,7 +251,6 @@ final class Simulation implements EtcdModel.Watcher {
 
     // Machines.
 
-    /** A machine has booted. */
     void started(SimulatedInstance machine) {
         note(machine.id.value(), "boots at " + machine.address);
         machine.fileReady = false;
@@ -262,7 +262,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** Gives one of the first machines its part of a cluster that others have formed, with DNS names, and tagged the group. */
+    /** Makes an initial machine a member of an existing cluster with DNS names, whose operator has marked the group. */
     private void takeOver(SimulatedInstance machine) {
         if (!plan.named() || named.size() == plan.nodes() || machine.givenName.isPresent() || machine.data != null) {
             return;
@@ -280,13 +280,12 @@ final class Simulation implements EtcdModel.Watcher {
         aws.mark(root.state().cluster().toString());
     }
 
-    /** The machine's address where a host is a DNS name. */
+    /** Resolves a DNS name to its machine's address. */
     Address resolve(Address host) {
         SimulatedInstance machine = named.get(host);
         return machine == null ? host : machine.address;
     }
 
-    /** The group is not what it was. */
     void changed() {
         convergedAt = -1;
     }
@@ -327,7 +326,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** The program does nothing for a while, and goes on as if that time had not been. */
+    /** Pauses the program. It resumes later, unaware of the pause. */
     void pause(Program program, long millis) {
         note(program.machine.id.value(), "the program is paused");
         program.pause();
@@ -366,7 +365,10 @@ final class Simulation implements EtcdModel.Watcher {
         });
     }
 
-    /** What the service manager does: a one-shot run first decides how etcd starts, or the periodic mode has done so before. */
+    /**
+     * Models the service manager. A one-shot run first decides how etcd starts, unless periodic mode has already done
+     * so.
+     */
     void startEtcd(SimulatedInstance machine) {
         if (!machine.runs()
                 || machine.etcd != null
@@ -406,7 +408,7 @@ final class Simulation implements EtcdModel.Watcher {
         time.after(ETCD_RESTART + random.nextLong(3_000), () -> startEtcd(machine));
     }
 
-    // What happens.
+    // Events.
 
     void round(Program program, Round round) {
         coverage.round(round, program.policy(), program.newly(Guard.fired()));
@@ -425,7 +427,7 @@ final class Simulation implements EtcdModel.Watcher {
         each(invariant -> invariant.round(program, round));
     }
 
-    /** What an operator does about what the program says that it cannot do by itself. */
+    /** Models an operator who fixes the problems that the program reports but cannot fix. */
     private void operate(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
         if (decision.reason().rule() == Rule.JOIN_CLUSTER && time.now() > plan.quietAt() + 60_000) {
             terminateDetachedWithOldData();
@@ -473,14 +475,17 @@ final class Simulation implements EtcdModel.Watcher {
                 });
     }
 
-    /** A detached instance cannot read the mark, so its replaced data starts. Nodes that wait for it say to terminate it. */
+    /**
+     * A detached instance cannot read the mark, so its replaced data starts. Waiting nodes ask the operator to
+     * terminate it.
+     */
     private void terminateDetachedWithOldData() {
         aws.machines().stream()
                 .filter(machine -> !machine.inGroup && machine.data != null && aws.isGivenUp(machine.data.cluster))
                 .forEach(aws::terminate);
     }
 
-    /** Whether a restore on this machine was given up, or that on another one whose instance is lost. */
+    /** Whether the mark names an unfinished restore on this machine or on a lost instance. */
     private boolean isRestoreBrokenOff(SimulatedInstance machine) {
         return aws.mark
                 .flatMap(ClusterMark::restore)
@@ -496,7 +501,7 @@ final class Simulation implements EtcdModel.Watcher {
         started(machine);
     }
 
-    /** Ends all that runs on a machine. */
+    /** Kills all processes on a machine. */
     void halt(SimulatedInstance machine) {
         List.copyOf(machine.programs).forEach(this::stop);
         Optional.ofNullable(machine.restore).ifPresent(RestoreCommand::kill);
@@ -505,10 +510,9 @@ final class Simulation implements EtcdModel.Watcher {
         disturbed();
     }
 
-    /** Whether a machine's data is a copy, older than it should be, or of no member of the cluster that serves. */
+    /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
     private boolean isForeign(SimulatedInstance machine, DataDisk data) {
-        // Where it decides before each start of etcd, and sees the data, the program sets a removed member's aside by
-        // itself.
+        // The program sets a removed member's data aside if it can read it and decides before each start.
         boolean operatorsTask = !(plan.dataSeen() && plan.decidesStarts());
         return data.rolledBack
                 || machine.holdsCopy()
@@ -526,7 +530,7 @@ final class Simulation implements EtcdModel.Watcher {
         return flight;
     }
 
-    /** The program ends a machine's etcd, and the service manager starts it again. */
+    /** The program stops a machine's etcd, and the service manager restarts it. */
     void endEtcd(SimulatedInstance machine) {
         Optional.ofNullable(machine.etcd).ifPresent(process -> {
             note(machine.id.value(), "ends etcd");
@@ -536,7 +540,6 @@ final class Simulation implements EtcdModel.Watcher {
         });
     }
 
-    /** The program sets the data of a machine aside. */
     void setAside(Program program) {
         note(program.machine.id.value(), "sets the old data aside");
         each(invariant -> invariant.setsAside(program.machine));
@@ -599,7 +602,7 @@ final class Simulation implements EtcdModel.Watcher {
         time.after(WRITE_EVERY / 2 + random.nextLong(WRITE_EVERY), this::write);
     }
 
-    // How it ends.
+    // Convergence.
 
     private void lookForConvergence() {
         if (!notConverged().isEmpty()) {
@@ -610,7 +613,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** For how long all has been as the group wants it, in milliseconds; negative if it is not. */
+    /** How long the group has been converged, in milliseconds; negative if it is not. */
     long convergedFor() {
         return convergedAt < 0 ? -1 : time.now() - convergedAt;
     }
@@ -622,7 +625,7 @@ final class Simulation implements EtcdModel.Watcher {
                 .findFirst();
     }
 
-    /** What keeps the group from being converged; empty if it is. */
+    /** The reason why the group has not converged; empty if it has. */
     String notConverged() {
         Optional<EtcdProcess> leader = leader();
         if (leader.isEmpty()) {

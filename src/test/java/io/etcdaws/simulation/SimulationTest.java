@@ -79,7 +79,7 @@ final class SimulationTest {
                 new Step(30_002, Kind.RETIRE, 0, 1));
     }
 
-    /** In a group with lifecycle hooks, whose faults last longer than a hook's timeout. */
+    /** Runs the steps in a group with lifecycle hooks. The faults last longer than a hook's timeout. */
     private static void assertHolds(int nodes, Step... steps) {
         Stage stage = Stage.create();
         for (long seed = 1; seed <= 10; seed++) {

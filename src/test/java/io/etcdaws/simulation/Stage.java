@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Where the program's actors live: an actor system without threads, whose time is virtual. It outlives many schedules, since
- * making one takes longer than running a schedule. Belongs to one thread.
+ * An actor system that runs the program in virtual time, confined to one thread. Schedules reuse it, because creating
+ * one takes longer than running a schedule.
  */
 final class Stage {
     private static final String CONFIG = """
@@ -68,7 +68,7 @@ final class Stage {
         }
     }
 
-    /** Starts an actor, as a part of that process; it is there before anything else happens. */
+    /** Starts an actor as part of the process, before any other event runs. */
     ActorRef<?> start(Behavior<?> behavior, VirtualTime.Stoppable process) {
         List<ActorRef<?>> started = new ArrayList<>();
         time.as(process, () -> system.tell(context -> started.add(context.spawnAnonymous(behavior))));
@@ -77,19 +77,18 @@ final class Stage {
         return started.get(0);
     }
 
-    /** Ends an actor with all that it has started. */
+    /** Stops an actor and its children. */
     void stop(ActorRef<?> actor) {
         actors.remove(actor);
         system.tell(context -> context.stop(actor));
     }
 
-    /** Ends all actors, and begins anew at the beginning of time. */
+    /** Stops all actors and resets the time. */
     void clear() {
         List.copyOf(actors).forEach(this::stop);
         time.reset();
     }
 
-    /** Frees what it holds. */
     void close() {
         system.terminate();
         time.drain();

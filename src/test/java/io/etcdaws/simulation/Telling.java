@@ -6,7 +6,7 @@ import io.etcdaws.reconcile.Round;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a round saw, decided and did, in a line of the transcript. */
+/** Formats a round as one line of the transcript. */
 final class Telling {
     private Telling() {}
 

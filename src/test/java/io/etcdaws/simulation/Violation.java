@@ -4,7 +4,7 @@ package io.etcdaws.simulation;
 final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Its name. */
+    /** The name of the violated invariant. */
     final String invariant;
 
     Violation(String invariant, String message) {

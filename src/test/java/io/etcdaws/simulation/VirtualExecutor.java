@@ -9,11 +9,11 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
-/** The dispatcher's executor in virtual time: it keeps what is to run until the simulation gets to it. Made by Pekko. */
+/** The dispatcher's executor, which queues tasks until the simulation runs them. Pekko creates it. */
 public final class VirtualExecutor extends ExecutorServiceConfigurator {
     private final VirtualTime time;
 
-    /** As Pekko wants it. */
+    /** Pekko requires this signature. */
     public VirtualExecutor(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
         this.time = ((VirtualScheduler) prerequisites.scheduler()).time;

@@ -8,12 +8,12 @@ import org.apache.pekko.event.LoggingAdapter;
 import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
-/** The scheduler of an actor system that lives in virtual time. Made by Pekko, by its name. */
-@SuppressWarnings("deprecation") // Pekko still wants it of every scheduler.
+/** A scheduler that uses virtual time. Pekko creates it by class name. */
+@SuppressWarnings("deprecation") // Pekko still requires the deprecated API.
 public final class VirtualScheduler extends AbstractScheduler {
     final VirtualTime time = new VirtualTime();
 
-    /** As Pekko wants it. */
+    /** Pekko requires this signature. */
     public VirtualScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {}
 
     @Override

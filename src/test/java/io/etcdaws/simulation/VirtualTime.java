@@ -11,16 +11,16 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Cancellable;
 
 /**
- * Time that passes when all that was to happen has happened. Everything runs on the thread that calls {@link #step}: what is
- * ready in the order in which it became so, then the next event, those of the same moment in the order of their making.
+ * A clock that advances only when no task is ready. Everything runs on the thread that calls {@link #step}: first the
+ * ready tasks in order, then the next event. Simultaneous events run in order of creation.
  *
- * <p>What a {@link Stoppable} does, by a message, a timer or an answer, waits while the process is stopped.
+ * <p>The messages, timers and answers of a {@link Stoppable} wait while it is stopped.
  */
 final class VirtualTime {
     private static final Comparator<Event> IN_ORDER =
             Comparator.<Event>comparingLong(event -> event.at).thenComparingLong(event -> event.number);
 
-    /** The world, which nobody stops. */
+    /** Owns the events that belong to no process. It is never stopped. */
     private static final Stoppable WORLD = new Stoppable();
 
     private final Queue<Task> ready = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class VirtualTime {
     private long now;
     private long numbers;
 
-    /** Something that can be stopped and goes on later, as by SIGSTOP and SIGCONT. */
+    /** A process that can be stopped and resumed, as by SIGSTOP and SIGCONT. */
     static final class Stoppable {
         private final Queue<Runnable> held = new ArrayDeque<>();
         private boolean stopped;
@@ -43,7 +43,6 @@ final class VirtualTime {
 
     private record Task(Stoppable whose, Runnable action) {}
 
-    /** Something that is to happen. */
     static final class Event implements Cancellable {
         private final long at;
         private final long number;
@@ -58,7 +57,7 @@ final class VirtualTime {
             this.action = action;
         }
 
-        /** Keeps it from happening; whether it would have happened. */
+        /** Cancels the event. Returns whether it was still pending. */
         @Override
         public boolean cancel() {
             boolean would = !cancelled;
@@ -72,17 +71,17 @@ final class VirtualTime {
         }
     }
 
-    /** Since the beginning, in milliseconds. */
+    /** The milliseconds since the beginning. */
     long now() {
         return now;
     }
 
-    /** Has something happen in the world after that many milliseconds. */
+    /** Schedules an action that belongs to no process. */
     Event after(long millis, Runnable action) {
         return at(now + millis, WORLD, action);
     }
 
-    /** Has something happen later to whoever runs now: its timer. */
+    /** Schedules an action for the current process. */
     Event timer(long millis, Runnable action) {
         return at(now + Math.max(0, millis), running, action);
     }
@@ -93,7 +92,7 @@ final class VirtualTime {
         return event;
     }
 
-    /** Has whoever runs now do something next, after what is ready already; before the beginning, on a thread of its own. */
+    /** Queues an action for the current process. Before {@link #begin}, the action runs on a separate thread. */
     void execute(Runnable action) {
         if (begun) {
             ready.add(new Task(running, action));
@@ -102,7 +101,7 @@ final class VirtualTime {
         }
     }
 
-    /** Has a process do something now, or once it goes on. */
+    /** Runs an action in a process, now or when the process resumes. */
     void as(Stoppable whose, Runnable action) {
         if (whose.stopped) {
             whose.held.add(action);
@@ -117,19 +116,21 @@ final class VirtualTime {
         }
     }
 
-    /** Stops a process: whatever reaches it waits. */
+    /** Stops a process and holds its actions. */
     void stop(Stoppable whose) {
         whose.stopped = true;
     }
 
-    /** Has a process go on, with what has waited first. */
+    /** Resumes a process, starting with its held actions. */
     void goOn(Stoppable whose) {
         whose.stopped = false;
         whose.held.forEach(action -> ready.add(new Task(whose, action)));
         whose.held.clear();
     }
 
-    /** Begins: an actor system waits for some of its actors while it starts, and only after that all is one thread's. */
+    /**
+     * Switches to a single thread. An actor system needs a second one during startup, when it waits for its own actors.
+     */
     void begin() throws InterruptedException {
         CompletableFuture<Void> allBefore = CompletableFuture.runAsync(() -> begun = true, forStart);
         allBefore.join();
@@ -137,14 +138,14 @@ final class VirtualTime {
         forStart.awaitTermination(1, TimeUnit.MINUTES);
     }
 
-    /** Runs all that is ready. */
+    /** Runs all ready tasks. */
     void drain() {
         for (Task next = ready.poll(); next != null; next = ready.poll()) {
             as(next.whose, next.action);
         }
     }
 
-    /** Runs all that is ready, then the next event with what comes of it; whether there was one before that moment. */
+    /** Runs the ready tasks, then the next event and its tasks. Returns false if no event is due by {@code until}. */
     boolean step(long until) {
         drain();
         Event next = events.peek();
@@ -163,7 +164,7 @@ final class VirtualTime {
         return true;
     }
 
-    /** Begins anew; whatever was to happen does not. */
+    /** Resets the time and discards pending events. */
     void reset() {
         drain();
         events.clear();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** How bad things are at the moment for questions and answers: how long they take, how often they fail, how old they are. */
+/** The current latency, failure rate and staleness of calls to etcd and AWS. */
 final class Weather {
     private static final long REMEMBERED = 60_000;
 
@@ -15,22 +15,22 @@ final class Weather {
     private long liedAt = Long.MIN_VALUE / 2;
     private long failedAt = Long.MIN_VALUE / 2;
 
-    /** Of a hundred messages to etcd, how many are lost. */
+    /** The percentage of messages to etcd that are lost. */
     int lost;
 
-    /** Of a hundred messages to etcd, how many take seconds. */
+    /** The percentage of messages to etcd that take seconds. */
     int slow;
 
-    /** Of a hundred calls to AWS, how many fail. */
+    /** The percentage of AWS calls that fail. */
     int awsFailing;
 
-    /** Of a hundred answers about the group, how many lack instances. */
+    /** The percentage of answers about the group that omit instances. */
     int awsPartial;
 
     /** Whether AWS gives one instance the address of another. */
     boolean awsMixes;
 
-    /** How old answers of AWS may be, in milliseconds. */
+    /** The maximum age of AWS answers, in milliseconds. */
     long awsLag;
 
     Weather(VirtualTime time, RandomGenerator random) {
@@ -38,12 +38,12 @@ final class Weather {
         this.random = random;
     }
 
-    /** Whether AWS has told the truth for a minute, as far as it knew. */
+    /** Whether AWS has answered correctly for the last minute. */
     boolean awsIsHonest() {
         return awsPartial == 0 && awsLag == 0 && !awsMixes && time.now() - liedAt >= REMEMBERED;
     }
 
-    /** All is well again. That AWS has lied is remembered for longer than anybody acts on it. */
+    /** Clears all faults. Wrong AWS answers are remembered for longer than any program acts on them. */
     void clear() {
         if (!awsIsHonest()) {
             liedAt = time.now();
@@ -80,12 +80,12 @@ final class Weather {
         return 20 + random.nextLong(150);
     }
 
-    /** How old the answer is that AWS gives now. */
+    /** The age of the next AWS answer. */
     long awsAge() {
         return awsLag == 0 ? 0 : random.nextLong(awsLag);
     }
 
-    /** The group as AWS tells it this time. */
+    /** The group as AWS reports it in this call. */
     Group tell(Group group) {
         return inPart(awsMixes && group.expected().size() > 1 ? mixed(group) : group);
     }

@@ -1,6 +1,6 @@
 /**
- * A simulator of whole groups: the program's own rules and execution on virtual time, against models of AWS and etcd that
- * lie, fail and lose as the real ones do. One seed is one schedule; see {@link io.etcdaws.simulation.Simulation}.
+ * Simulates whole groups. The real rules and execution run in virtual time, against models of AWS and etcd with
+ * realistic faults. Each seed defines one schedule; see {@link io.etcdaws.simulation.Simulation}.
  */
 @NullMarked
 package io.etcdaws.simulation;

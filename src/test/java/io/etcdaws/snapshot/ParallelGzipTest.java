@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ParallelGzipTest {
-    /** Random bytes become larger than they were. */
+    /** Compression makes random bytes larger. */
     @ParameterizedTest
     @CsvSource({"0, true", "1, true", "262144, true", "2000003, true", "2000003, false"})
     void canBeReadAgain(int size, boolean random) throws IOException {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On the node of a cluster's only member. */
+/** The keeper runs on the node of a cluster's only member. */
 class SnapshotKeeperTest {
     @TempDir
     Path directory;
@@ -202,7 +202,7 @@ class SnapshotKeeperTest {
                 Map.of(Samples.SELF.address(), Samples.serving(1, Samples.A)));
     }
 
-    /** Refuses to delete if the test wants it to. */
+    /** A store that can be set to refuse deletions. */
     private final class RetainingStore implements SnapshotStore {
         private final SnapshotStore files;
 

@@ -279,7 +279,7 @@ class SnapshotsTest {
         return new MemberSnapshot(ID.cluster(), List.of(member), "3.5.16", 42, new ByteArrayInputStream(data));
     }
 
-    /** As etcd streams it: followed by its hash. */
+    /** Appends the hash to the content, as etcd does in a snapshot stream. */
     private static byte[] streamed(byte[] content) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
