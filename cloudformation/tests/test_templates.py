@@ -260,7 +260,7 @@ def renderings(name: str) -> list[Rendering]:
 
 
 class TemplatesTest(unittest.TestCase):
-    def test_cfnLintHasNothingToSay(self) -> None:
+    def test_cfnLintPasses(self) -> None:
         files = [str(TEMPLATES / f"{name}.yaml") for name in NAMES]
         result = subprocess.run(["cfn-lint", *files], capture_output=True, text=True)
         self.assertEqual((0, ""), (result.returncode, result.stdout + result.stderr))
@@ -416,7 +416,7 @@ class TemplatesTest(unittest.TestCase):
                 hooks,
             )
 
-    def test_userDataAreSoundShellAndCallSetupWithOptionsThatItKnows(self) -> None:
+    def test_userDataIsValidShellAndCallsSetupWithKnownOptions(self) -> None:
         help_text = subprocess.run([ROOT / "scripts/setup", "--help"], check=True, capture_output=True, text=True).stdout
         checked = set()
         for name in ("etcd-peers", "etcd-proxy"):

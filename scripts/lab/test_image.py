@@ -98,7 +98,7 @@ class ImageTest(unittest.TestCase):
         self.assertIn("ETCD_INITIAL_CLUSTER_STATE=new", file.read_text())
         self.assertEqual((NOBODY, 0o644), (file.stat().st_uid, stat.S_IMODE(file.stat().st_mode)))
 
-    def test_aDirectoryOfRootWantsRootAndNoCapability(self) -> None:
+    def test_aDirectoryOwnedByRootRequiresRootButNoCapability(self) -> None:
         self.assertIn("etcd-peers", self.once(code=8))
         self.once("--user", "0")
         self.assertTrue((self.directory / "etcd-peers").is_file())
@@ -127,7 +127,7 @@ class ImageTest(unittest.TestCase):
         least, most = ARCHIVE_TO_JAR
         self.assertTrue(least < parts["classes.jsa"] / parts["etcd-aws.jar"] < most, told)
 
-    def test_theHealthCheckSaysNoWhereNothingListens(self) -> None:
+    def test_theHealthCheckSaysNoIfNothingListens(self) -> None:
         command = health_check()[1:]
         podman("run", "--rm", "--no-healthcheck", "--read-only", "--entrypoint", command[0], IMAGE, *command[1:-1], "http://127.0.0.1:9/", code=1)
 

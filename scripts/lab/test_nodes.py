@@ -303,7 +303,7 @@ class RunbookTest(SecureNodes):
         self.assertEqual({"3.7"}, self.versions())
         type(self).etcd, type(self).etcd_sum = etcd_release(Path(self.directory.name), "ETCD_37")
 
-    def test_3_whoHasOnlyWhatAClientMayReadCannotChangeTheMembersJoinOrSign(self) -> None:
+    def test_3_clientCredentialsCannotChangeMembersJoinOrSign(self) -> None:
         node, other = self.nodes[:2]
         client = self.cloud.aws_cli("aws secretsmanager get-secret-value --secret-id etcd/client --query SecretString --output text")
         other.write(client, "/root/client.pem", 0o600)
@@ -386,7 +386,7 @@ class RunbookTest(SecureNodes):
         cluster = f"{self.etcdctl(self.nodes[0], 'member', 'list')['header']['cluster_id']:x}"
         self.assertEqual(cluster, self.mark().split()[0])
 
-    def test_4_quorumThatIsLostForGoodIsRestoredFromTheMemberThatIsLeft(self) -> None:
+    def test_4_quorumThatIsLostPermanentlyIsRestoredFromTheMemberThatIsLeft(self) -> None:
         survivor, *lost = self.nodes
         self.replace(*lost)
         wait_until(lambda: not self.is_healthy(survivor), 30, "quorum is lost")
@@ -499,7 +499,7 @@ class PeriodicTest(SecureNodes):
         node.run(*again, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")
         self.assertNotIn("ETCD_SNAPSHOT_COUNT", node.run("cat", "/etc/etcd-aws/etcd.env", "/etc/etcd-aws/setup.options"))
 
-    def test_2_whatTheAlarmsLookAtSaysThatAllIsWell(self) -> None:
+    def test_2_theAlarmMetricsShowAHealthyCluster(self) -> None:
         well = r"Ready 1\nHasLeader 1\nConverged 1\nBackedUp 0\nCertificateDays 3\d\d\nDatabaseUsed \d+\n"
         for node in self.nodes:
             wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), 30, f"all is well on {node.instance}")
@@ -515,7 +515,7 @@ class PeriodicTest(SecureNodes):
         self.assertNotIn(proxy.address, endpoints)
         type(self).proxy = proxy
 
-    def test_2_whatARunbookBeginsWithAnswersAndAPlanByHandDecidesAsTheServiceDoes(self) -> None:
+    def test_2_theFirstRunbookCommandsWorkAndPlanAgreesWithTheService(self) -> None:
         # doctor exits with an error, because this cluster has no snapshots.
         commands = block("Start here", "systemctl status etcd-aws etcd").replace("etcd-aws doctor ", "etcd-aws doctor || true ")
         told = self.run_block(self.nodes[0], commands)
@@ -532,7 +532,7 @@ class PeriodicTest(SecureNodes):
         self.cloud.aws.down = False
         self.assertEqual(before, self.members(self.nodes[0]))
 
-    def test_4_aCopiedDiskDoesNotStartAndWithoutTheCopyTheMachineIsGivenANewPlace(self) -> None:
+    def test_4_aCopiedDiskDoesNotStartAndTheNodeRejoinsWithoutIt(self) -> None:
         origin, _, node = self.nodes
         before = self.members(origin)
         node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/*")
@@ -546,7 +546,7 @@ class PeriodicTest(SecureNodes):
         self.assertEqual(before[origin.instance], after[origin.instance])
         self.assertNotEqual(before[node.instance], after[node.instance])
 
-    def test_5_aRemovedMachineIsGivenANewPlaceByItself(self) -> None:
+    def test_5_aRemovedNodeRejoinsByItself(self) -> None:
         node = self.nodes[1]
         self.remove(self.nodes[0], self.members(self.nodes[0])[node.instance])
         kept = wait_until(lambda: node.run("find", "/var/lib/etcd", "-maxdepth", "1", "-name", "member.old-*").strip(), 60, "the old data is set aside")
@@ -570,7 +570,7 @@ class PeriodicTest(SecureNodes):
         wait_until(lambda: set(self.proxy.run(*told).strip().split(",")) == expected, 60, "the proxy has the new endpoints")
         wait_until(lambda: self.is_healthy(self.proxy), 30, "the gateway leads to the members")
 
-    def test_7_aNodeThatTheUserDataOfTheTemplateMakesReplacesOneThatEnds(self) -> None:
+    def test_7_aNodeFromTheTemplateReplacesATerminatingOne(self) -> None:
         leaving = self.nodes.pop(0)
         self.cloud.disks = self.cloud.rootfs  # only the operating system and Java
         self.cloud.aws.ask(f"retire {leaving.instance}")
@@ -624,7 +624,7 @@ class PeriodicTest(SecureNodes):
         user_data = user_data.replace("--set ETCD", f"--set AWS_ENDPOINT_URL={AWS_URL} --set ETCD")
         return user_data.replace(PSEUDO["AuthoritySecret"], "etcd/authority").replace(PSEUDO["ClientSecret"], "etcd/client")
 
-    def test_9_allUnitsAreSound(self) -> None:
+    def test_9_allUnitsAreValid(self) -> None:
         node = self.nodes[-1]
         units = node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
         self.assertEqual(11, len(units))
@@ -638,7 +638,7 @@ class PeriodicTest(SecureNodes):
         node.run("mv", "/root/etcd2.service", "/run/systemd/system/etcd2.service")
         self.assertEqual("", node.run("systemd-analyze", "verify", "/run/systemd/system/etcd2.service"))
 
-    def test_9_theUnitsAreLittleExposed(self) -> None:
+    def test_9_theUnitsAreHardened(self) -> None:
         for name, most in (("etcd-aws.service", 2.0), ("etcd.service", 3.0)):
             overall = self.nodes[-1].run("systemd-analyze", "security", "--no-pager", name).splitlines()[-1]
             exposure = float(overall.split(":")[1].split()[0])

@@ -151,7 +151,7 @@ class PermissionsTest(unittest.TestCase):
             started.callback(end, subprocess.Popen(["bash", "-c", command], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
             yield log
 
-    def test_theOneShotDoesAllItDoesWithItsPolicyAndCallsAllOfIt(self) -> None:
+    def test_oneShotModeNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("once"))
         code, log = self.run_program("--once", "--timeout", "180s")
         self.assertEqual(0, code, log)
@@ -166,13 +166,13 @@ class PermissionsTest(unittest.TestCase):
                     self.assertEqual(AWS_FAILED, code, log)
                     self.assertIn(action, log)
 
-    def test_aProxyWaitsForTheClusterWithItsPolicyAndCallsAllOfIt(self) -> None:
+    def test_aProxyNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("proxy"))
         code, log = self.run_program("plan", "--timeout", "20s", PROXY_ASG=GROUP)
         self.assertEqual(0, code, log)
         self.assertEqual(actions_of(policy("proxy")), self.called)
 
-    def test_periodicModeDoesAllItDoesWithItsPolicyAndCallsAllOfIt(self) -> None:
+    def test_periodicModeNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("member"))
         with self.program() as log:
             wait_until(lambda: {"autoscaling:CreateOrUpdateTags", "autoscaling:CompleteLifecycleAction"} <= self.called, log)

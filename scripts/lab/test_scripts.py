@@ -55,12 +55,12 @@ def run(*command: str | Path, code: int = 0, text: str = "", **environment: str)
 
 
 class HelpTest(unittest.TestCase):
-    def test_everyScriptTellsHowItIsUsed(self) -> None:
+    def test_everyScriptPrintsItsUsage(self) -> None:
         for name in PUBLIC:
             option = "--launcher-help" if name == "etcd-aws" else "--help"
             self.assertTrue(run(SCRIPTS / name, option).startswith("Usage: "), name)
 
-    def test_noScriptTakesWhatItDoesNotKnow(self) -> None:
+    def test_everyScriptRefusesUnknownOptions(self) -> None:
         for name in set(PUBLIC) - {"etcd-aws"}:
             run(SCRIPTS / name, "--nonsense", code=2)
 
@@ -78,7 +78,7 @@ class EndpointsTest(unittest.TestCase):
     def endpoints(self, *arguments: str) -> str:
         return run(SCRIPTS / "endpoints", "--file", self.file, *arguments)
 
-    def test_eachFormatIsInTheWordsOfWhoeverWantsIt(self) -> None:
+    def test_eachFormatMatchesItsConsumer(self) -> None:
         joined = "https://10.0.0.1:2379,https://[fd00::2]:2379"
         self.assertEqual("http://10.0.0.1:4001\nhttp://[fd00::2]:4001\n", self.endpoints("--scheme", "http", "--port", "4001"))
         self.assertEqual(f"export ETCDCTL_ENDPOINTS={joined}\n", self.endpoints("--format", "etcdctl"))
@@ -101,7 +101,7 @@ class EndpointsTest(unittest.TestCase):
                     self.assertIn("is not a host name or address", run("bash", "-c", command, SCRIPTS / "endpoints", self.file, code=1))
                     self.assertFalse(trace.exists())
 
-    def test_aFileIsOnlyReplacedWhereItWouldChange(self) -> None:
+    def test_aFileIsOnlyReplacedIfItWouldChange(self) -> None:
         target = Path(self.directory.name) / "endpoints"
         self.endpoints("--write", str(target))
         before = target.stat()
@@ -238,7 +238,7 @@ class CertificatesTest(unittest.TestCase):
         self.assertIn("does NOT match", self.certificate("-checkhost", "other.example.internal"))
         self.assertEqual("subject=O = etcd\n", self.certificate("-subject"))  # etcd treats a common name as a user name
 
-    def test_itIsMadeAnewForAnotherNameAndWhenTwoThirdsOfItsLifeAreOver(self) -> None:
+    def test_itIsMadeAgainForAnotherNameAndWhenTwoThirdsOfItsLifeAreOver(self) -> None:
         self.assertEqual("node-key.pem node.pem ca.pem client-ca.pem client.pem token token-key.pem".split(), self.renew().split())
         self.assertEqual("node.pem\n", self.renew("one.internal"))  # the key stays the same
         self.assertEqual("", self.renew("one.internal", days=200))
@@ -320,7 +320,7 @@ class CertificatesTest(unittest.TestCase):
         self.addCleanup(etcd.kill)
         return [f"{os.environ['ETCD_36']}/bin/etcdctl", f"--endpoints={client}", f"--cacert={pki}/ca.pem"]
 
-    def test_whoeverWasAnAdministratorBeforeAuthenticationIsOnIsNoneAfterwards(self) -> None:
+    def test_enablingAuthenticationRevokesEarlierAdministrators(self) -> None:
         self.renew()
         etcdctl = self.start_etcd(23790)
         mallory = self.own / "mallory.pem"
@@ -668,7 +668,7 @@ class StackTest(unittest.TestCase):
         said = self.script(*deploy, "--parameter", "Architecture=amd64", code=1)
         self.assertIn("ami-2 is arm64 with the root device /dev/xvda, and nodes need amd64", said)
 
-    def test_whatDoesNotFitTheArchitectureIsRefusedBeforeAnythingIsCreated(self) -> None:
+    def test_aWrongArchitectureIsRefusedBeforeAnythingIsCreated(self) -> None:
         template = self.etcd_template()
         template.write_text(template.read_text().replace("Parameters:\n", "Parameters:\n  InstanceType:\n    Type: String\n    Default: ''\n"))
         self.release("amd64.tar.gz")

@@ -27,7 +27,7 @@ class AddressFormsTest {
     }
 
     @Test
-    void tellsIpv4FromNames() {
+    void distinguishesIpv4FromNames() {
         assertTrue(AddressForms.isIpv4(Address.parse("10.0.0.1")));
         assertFalse(AddressForms.isIpv4(Address.parse("ip-10-0-0-1.ec2.internal")));
         assertFalse(AddressForms.isIpv4(Address.parse("::1")));

@@ -91,7 +91,7 @@ class AwsGroupActionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {COMPLETE, HEARTBEAT})
-    void hasNothingToDoWhereAutoScalingWaitsForNothing(String action) {
+    void succeedsIfNoLifecycleActionIsPending(String action) {
         assertEquals("the lifecycle action of hook 'etcd-launch' is not active", get(act(action)));
         assertEquals(List.of("autoscaling:" + action + " ok"), calls);
     }
@@ -102,7 +102,7 @@ class AwsGroupActionsTest {
         "400, ValidationError, The action No active Lifecycle Action found is unknown",
         "400, Other, No active Lifecycle Action found with instance ID i-00000001",
     })
-    void takesNoOtherRefusalForNothingToDo(int status, String code, String message) {
+    void failsOnOtherRefusals(int status, String code, String message) {
         aws.fails(COMPLETE, FakeAws.autoScalingError(status, code, message));
         AwsFailure failure = failure(act(COMPLETE));
         assertEquals(Kind.OTHER, failure.kind());
@@ -122,7 +122,7 @@ class AwsGroupActionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CreateOrUpdateTags", COMPLETE, HEARTBEAT})
-    void failsAtOnceAndTakesNonsenseForAFailure(String action) {
+    void failsOnAnInvalidAnswerWithoutRetrying(String action) {
         aws.fails(action, FakeAws.autoScalingError(500, "InternalFailure", "it says no"));
         assertTrue(failure(act(action)).retryable());
         aws.fails(action, ScriptedServer.xml(200, "<html>login</html>"));

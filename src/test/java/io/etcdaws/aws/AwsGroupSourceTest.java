@@ -298,7 +298,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void doesNotTakeAnInstanceOfAnotherVpcForAMembers() {
+    void ignoresInstancesOfAnotherVpc() {
         aws.with(FakeInstance.running("i-00000001", "10.0.0.1"))
                 .with(new FakeInstance("i-00000003", "running", "vpc-2", List.of("10.0.0.3"), List.of(), "three"));
         assertEquals(Map.of(), lookUp(Set.of(), "10.0.0.3").byAddress());
@@ -327,7 +327,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void looksAgainWithOneCall() {
+    void rescansWithOneCall() {
         Group known = pair(TestSettings.member());
         int before = aws.requests().size();
         aws.change(new FakeAws.Group(
@@ -357,14 +357,14 @@ class AwsGroupSourceTest {
 
     @ParameterizedTest
     @MethodSource("otherInstances")
-    void looksNoFurtherWhenTheGroupHoldsOtherInstancesThanBefore(Map<String, String> instances) {
+    void stopsARescanIfTheInstancesChanged(Map<String, String> instances) {
         Group known = pair(TestSettings.member());
         aws.change(new FakeAws.Group("etcd", 2, instances, Map.of()));
         assertEquals(Optional.empty(), rescan(TestSettings.member(), known));
     }
 
     @Test
-    void looksNoFurtherWhenTheGroupIsGone() {
+    void stopsARescanIfTheGroupIsGone() {
         Group known = pair(TestSettings.member());
         Group gone = new Group("etcd-old", known.desiredCapacity(), known.instances(), Optional.empty());
         assertEquals(Optional.empty(), rescan(TestSettings.member(), gone));
@@ -397,7 +397,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void looksAgainForAProxyThatIsInNoGroup() {
+    void rescansForAProxyThatIsInNoGroup() {
         TestSettings proxy = TestSettings.member().proxyOf("etcd");
         aws.with(new FakeAws.Group("etcd", 1, Map.of("i-00000002", "InService"), Map.of()))
                 .with(FakeInstance.running("i-00000002", "10.0.0.2"));
@@ -407,7 +407,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void looksAgainByTagForAProxyThatKnowsNoName() {
+    void rescansByTagIfTheGroupNameIsUnknown() {
         TestSettings proxy = TestSettings.member().proxyOfTagged("peers");
         Group known = pair(proxy);
         assertEquals(Optional.of(known), rescan(proxy, known));
@@ -417,7 +417,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void tellsThatALookAgainFailed() {
+    void reportsAFailedRescan() {
         Group known = pair(TestSettings.member());
         aws.fails("DescribeAutoScalingGroups", FakeAws.autoScalingError(400, "Throttling", "Rate exceeded"));
         CompletionException wrapped =
@@ -428,7 +428,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void tellsTheListenerOfEveryPage() {
+    void notifiesTheListenerOfEveryPage() {
         trio();
         aws.pagesOf(1);
         List<String> calls = new CopyOnWriteArrayList<>();
@@ -447,7 +447,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void tellsTheListenerHowACallFailed() {
+    void notifiesTheListenerHowACallFailed() {
         Map<Answer, String> outcomes = Map.of(
                 FakeAws.autoScalingError(400, "Throttling", "it says no"),
                 "throttled",
@@ -494,7 +494,7 @@ class AwsGroupSourceTest {
         "503, ServiceUnavailable, OTHER, true",
         "400, ValidationError, OTHER, false"
     })
-    void tellsFailuresApart(int status, String code, Kind kind, boolean retryable) {
+    void classifiesFailures(int status, String code, Kind kind, boolean retryable) {
         trio();
         aws.fails("DescribeAutoScalingGroups", FakeAws.autoScalingError(status, code, "it says no"));
         AwsFailure failure = failure(TestSettings.member());
@@ -525,14 +525,14 @@ class AwsGroupSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"<html>login</html>", "garbage", "", "<DescribeInstancesResponse/>"})
-    void doesNotTakeNonsenseForAnEmptyAnswer(String body) {
+    void doesNotTreatAnInvalidAnswerAsEmpty(String body) {
         trio();
         aws.fails("DescribeInstances", ScriptedServer.xml(200, body));
         assertFails(TestSettings.member(), Kind.OTHER, "ec2:DescribeInstances failed: ");
     }
 
     @Test
-    void saysWhereNobodyAnswered() {
+    void namesTheEndpointThatTimedOut() {
         trio();
         aws.fails("DescribeInstances", ScriptedServer.HANG);
         AwsFailure failure = failure(TestSettings.member());
@@ -550,7 +550,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void saysWhereTheConnectionWasRefused() {
+    void namesTheEndpointThatRefusedTheConnection() {
         URI nowhere = ScriptedServer.nowhere();
         System.setProperty("aws.endpointUrl", nowhere.toString());
         assertFails(
@@ -561,7 +561,7 @@ class AwsGroupSourceTest {
     }
 
     @Test
-    void takesTheEndpointOfOneServiceBeforeThatOfAll() {
+    void prefersTheServiceEndpointToTheGeneralOne() {
         trio();
         System.setProperty("aws.endpointUrl", ScriptedServer.nowhere().toString());
         System.setProperty("aws.endpointUrlAutoScaling", aws.url().toString());

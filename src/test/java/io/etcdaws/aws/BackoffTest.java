@@ -21,7 +21,7 @@ class BackoffTest {
     }
 
     @Test
-    void waitsAnyTimeUpToALimitThatDoubles() {
+    void waitsARandomTimeUpToALimitThatDoubles() {
         assertEquals(1, waits(1, false).getMin());
         assertEquals(100, waits(1, false).getMax());
         assertEquals(200, waits(2, false).getMax());
@@ -35,13 +35,13 @@ class BackoffTest {
     }
 
     @Test
-    void waitsLongerWherePatienceIsAskedFor() {
+    void waitsLongerOnRequest() {
         assertEquals(200, waits(1, true).getMin());
         assertEquals(400, waits(1, true).getMax());
     }
 
     @Test
-    void waitsNotAtAllWithoutABase() {
+    void doesNotWaitIfTheBaseIsZero() {
         assertEquals(Duration.ZERO, new Backoff(Duration.ZERO, Duration.ZERO).after(3, true, new SplittableRandom(1)));
     }
 }

@@ -57,7 +57,7 @@ class Ec2InstancesTest {
     }
 
     @Test
-    void hasOneAddressThatOfThePrimaryInterface() {
+    void usesTheAddressOfThePrimaryInterface() {
         var instance = described(
                 instance("running")
                         .privateIpAddress("10.0.0.1")
@@ -92,7 +92,7 @@ class Ec2InstancesTest {
     }
 
     @Test
-    void takesIpv6WhereItHasNoIpv4() {
+    void takesIpv6IfItHasNoIpv4() {
         Instance.Builder only = instance("running")
                 .networkInterfaces(nic(0, List.of(), List.of(ipv6("2001:db8::1", false), ipv6("2001:db8::2", true))));
         assertEquals(
@@ -102,7 +102,7 @@ class Ec2InstancesTest {
     }
 
     @Test
-    void takesTheFirstIpv6AddressWhereNoneIsPrimary() {
+    void takesTheFirstIpv6AddressIfNoneIsPrimary() {
         Instance.Builder both = instance("running")
                 .networkInterfaces(
                         nic(0, List.of("10.0.0.1"), List.of(ipv6("2001:db8::5", false), ipv6("2001:db8::2", false))));
@@ -138,7 +138,7 @@ class Ec2InstancesTest {
 
     @ParameterizedTest
     @CsvSource({"hibernating", "not-found"})
-    void neverTakesAnInstanceForGoneBecauseOfAnUnknownState(String name) {
+    void neverTreatsAnUnknownStateAsTerminated(String name) {
         assertFalse(described(instance(name), IpFamily.AUTO).state().terminal());
         assertEquals(
                 InstanceState.RUNNING, described(instance(name), IpFamily.AUTO).state());

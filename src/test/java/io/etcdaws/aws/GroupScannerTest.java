@@ -157,7 +157,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void givesOutAYoungScanAgain() {
+    void reusesARecentScan() {
         scanAtNoon();
         scanAt(4, Depth.FULL);
         asker.expectMessage(new Scanned(GROUP, NOON));
@@ -224,20 +224,20 @@ class GroupScannerTest {
     }
 
     @Test
-    void countsAttemptsAnewForEachRequest() {
+    void countsAttemptsAgainForEachRequest() {
         failsAfterTheLastAttempt();
         failsAfterTheLastAttempt();
     }
 
     @Test
-    void failsAtOnceWhereAnotherAttemptIsOfNoUse() {
+    void doesNotRetryPermanentFailures() {
         scan(Depth.FULL);
         fails(failure(Kind.DENIED));
         scans.expectNone();
     }
 
     @Test
-    void doesNotGiveOutAnOldScanInPlaceOfAFailure() {
+    void doesNotHideAFailureBehindAnOldScan() {
         scanAtNoon();
         now = NOON.plusSeconds(5);
         scan(Depth.FULL);
@@ -248,7 +248,7 @@ class GroupScannerTest {
     @EnumSource(
             value = Kind.class,
             names = {"NOT_IN_GROUP", "NOT_FOUND", "AMBIGUOUS"})
-    void givesOutAgainThatTheGroupIsNotThere(Kind kind) {
+    void cachesThatTheGroupIsMissing(Kind kind) {
         AwsFailure failure = failure(kind);
         scan(Depth.FULL);
         fails(failure);
@@ -262,7 +262,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void doesNotGiveOutAgainThatAwsCouldNotBeAsked() {
+    void doesNotCacheThatAwsIsUnreachable() {
         scan(Depth.FULL);
         fails(failure(Kind.DENIED));
         scan(Depth.FULL);
@@ -281,7 +281,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void givesOutAYoungScanOfEitherDepthToALightQuestion() {
+    void reusesAnyRecentScanForALightRequest() {
         buildsALightScanOnTheLastFullOne();
         scanAt(9, Depth.LIGHT);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
@@ -301,7 +301,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void scansInFullForALightQuestionWhenThereWasNoScan() {
+    void scansInFullForALightRequestWhenThereWasNoScan() {
         scan(Depth.LIGHT);
         scans.next().answer().complete(GROUP);
         asker.expectMessage(new Scanned(GROUP, NOON));
@@ -317,7 +317,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void scansInFullForALightQuestionWhenTheGroupWasNotThereLast() {
+    void scansInFullForALightRequestWhenTheGroupWasNotThereLast() {
         scanAtNoon();
         scanAt(5, Depth.FULL);
         fails(failure(Kind.NOT_IN_GROUP));
@@ -340,7 +340,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void answersAFullQuestionWithAFullScanThoughALightOneIsUnderWay() {
+    void answersAFullRequestWithAFullScanThoughALightOneIsUnderWay() {
         scanAtNoon();
         now = NOON.plusSeconds(5);
         TestProbe<ScanReply> other = OneThread.KIT.createTestProbe();
@@ -370,7 +370,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void letsALightQuestionWaitForTheFullScanThatIsUnderWay() {
+    void letsALightRequestWaitForTheFullScanThatIsUnderWay() {
         scanAtNoon();
         scanAt(5, Depth.FULL);
         Call<Node, Group> full = scans.next();
@@ -407,7 +407,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void triesLookUpsAgainEachByItself() {
+    void retriesEachLookUpSeparately() {
         lookUp(ONE);
         lookUps.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
         lookUp(TWO);
@@ -420,7 +420,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void tellsThatALookUpFailed() {
+    void reportsThatALookUpFailed() {
         AwsFailure failure = failure(Kind.DENIED);
         lookUp(ONE);
         lookUps.next().answer().completeExceptionally(failure);

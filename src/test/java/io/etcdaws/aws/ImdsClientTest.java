@@ -80,7 +80,7 @@ class ImdsClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:99999", "http://[fe80::1%25eth0]"})
-    void failsItsStagesForAnEndpointThatMakesNoUrl(String endpoint) {
+    void failsIfTheEndpointIsNotAUrl(String endpoint) {
         ImdsClient client = ImdsClient.create(
                 WarmKit.KIT.system(),
                 TestSettings.member().metadataAt(URI.create(endpoint)).settings());
@@ -127,7 +127,7 @@ class ImdsClientTest {
 
     @ParameterizedTest
     @ValueSource(ints = {403, 404, 405})
-    void goesWithoutATokenOnlyWhereThatIsAllowed(int status) {
+    void goesWithoutATokenOnlyIfThatIsAllowed(int status) {
         Function<Request, Answer> v1 = request -> request.target().equals(TOKEN)
                 ? text(status, "")
                 : request.header("X-aws-ec2-metadata-token").isPresent() ? text(400, "") : text(GOOD);
@@ -144,7 +144,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void saysThatATokenIsWanted() {
+    void saysThatATokenIsRequired() {
         Function<Request, Answer> behaviour = request -> request.target().equals(TOKEN) ? text("x") : text(401, "");
         assertSays(failure(TestSettings.member(), behaviour), "answered 401", DOCUMENT, "IMDSv2");
     }
@@ -157,7 +157,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void findsAFailureOfTheServiceWorthAnotherAttempt() {
+    void treatsServerErrorsAsRetryable() {
         Map<Answer, String> failures = Map.of(
                 text(503, ""),
                 "503",
@@ -176,7 +176,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void tellsOfARefusedConnection() {
+    void reportsARefusedConnection() {
         TestSettings settings = TestSettings.member().metadataAt(ScriptedServer.nowhere());
         CompletionException wrapped = assertThrows(
                 CompletionException.class,
@@ -190,7 +190,7 @@ class ImdsClientTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "null", "<html>login</html>", "[]", "{\"instanceId\": \"i-05", "\"i-0598c7d356eba48d7\""})
-    void refusesWhatIsNoDocument(String body) {
+    void refusesAnInvalidDocument(String body) {
         MetadataFailure failure = failure(TestSettings.member(), v2(Map.of(DOCUMENT, text(body))));
         assertSays(failure, DOCUMENT, "'" + body + "'");
         assertFalse(failure.retryable());
@@ -213,7 +213,7 @@ class ImdsClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "two words"})
-    void refusesATokenThatIsNone(String token) {
+    void refusesAnInvalidToken(String token) {
         assertSays(failure(TestSettings.member(), request -> text(token)), TOKEN, "'" + token + "'");
     }
 
@@ -223,7 +223,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void readsTheIpv6AddressWhereThereIsNoOtherOrItIsWanted() {
+    void readsTheIpv6AddressIfThereIsNoOtherOrItIsWanted() {
         Address ipv6 = Address.parse("2001:db8::7");
         String ipv6Only = GOOD.replace("\"10.1.2.3\"", "null");
         assertEquals(ipv6, read(TestSettings.member(), dualStack(ipv6Only)).address());
@@ -257,19 +257,19 @@ class ImdsClientTest {
     }
 
     @Test
-    void knowsOfNoEndOutsideOfAGroup() {
+    void findsNoNoticeOutsideAGroup() {
         assertEquals(Optional.empty(), notice(Map.of()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"InService", "Standby", "Detached", "Warmed:Running", "Terminating:Wait"})
-    void takesNoOtherTargetStateForTheEnd(String state) {
+    void ignoresOtherTargetStates(String state) {
         assertEquals(Optional.empty(), notice(Map.of(TARGET_STATE, text(state))));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Terminated", "Warmed:Terminated"})
-    void noticesThatTheGroupEndsTheInstance(String state) {
+    void noticesATerminationByTheGroup(String state) {
         assertEquals(
                 Optional.of(new Notice(
                         Kind.TERMINATING,
@@ -279,7 +279,7 @@ class ImdsClientTest {
 
     @ParameterizedTest
     @CsvSource({"terminate, INTERRUPTED", "stop, AT_RISK", "hibernate, AT_RISK", "something-new, AT_RISK"})
-    void noticesThatEc2TakesTheSpotInstance(String action, Kind kind) {
+    void noticesASpotInterruption(String action, Kind kind) {
         assertEquals(
                 Optional.of(new Notice(kind, "EC2 will " + action + " this spot instance at 2026-10-27T08:24:00Z")),
                 notice(Map.of(TARGET_STATE, text("InService"), SPOT_ACTION, spotAction(action))));
@@ -294,7 +294,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void tellsTheStrongestNotice() {
+    void reportsTheStrongestNotice() {
         Map<String, Answer> all =
                 Map.of(TARGET_STATE, text("Terminated"), SPOT_ACTION, spotAction("terminate"), REBALANCE, REBALANCED);
         assertEquals(Optional.of(Kind.TERMINATING), notice(all).map(Notice::kind));
@@ -378,7 +378,7 @@ class ImdsClientTest {
     }
 
     @Test
-    void asksForATokenOnceTheServiceWantsOne() {
+    void asksForATokenOnceTheServiceRequiresOne() {
         Renewing later = new Renewing();
         AtomicBoolean v2 = new AtomicBoolean();
         Function<Request, Answer> behaviour = request -> v2.get() ? later.apply(request) : text(404, "");

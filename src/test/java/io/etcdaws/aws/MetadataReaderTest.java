@@ -44,7 +44,7 @@ class MetadataReaderTest {
     }
 
     @Test
-    void tellsWhichInstanceThisIs() {
+    void reportsWhichInstanceThisIs() {
         reader.tell(new Read(asker.ref()));
         calls.next().answer().complete(TestSettings.NODE);
         asker.expectMessage(new Identified(TestSettings.NODE));
@@ -63,9 +63,9 @@ class MetadataReaderTest {
     }
 
     @Test
-    void readsAnewForWhoAsksLater() {
-        tellsWhichInstanceThisIs();
-        tellsWhichInstanceThisIs();
+    void readsAgainForALaterRequest() {
+        reportsWhichInstanceThisIs();
+        reportsWhichInstanceThisIs();
     }
 
     @Test
@@ -84,7 +84,7 @@ class MetadataReaderTest {
     }
 
     @Test
-    void failsAtOnceWhereAnotherAttemptIsOfNoUse() {
+    void doesNotRetryPermanentFailures() {
         reader.tell(new Read(asker.ref()));
         calls.next().answer().completeExceptionally(failure(false));
         assertEquals(

@@ -73,7 +73,7 @@ class NoticeWatcherTest {
     }
 
     @Test
-    void tellsWhatChangesAndNothingElse() {
+    void reportsWhatChangesAndNothingElse() {
         reads(Optional.empty());
         subscriber.expectMessage(new Noticed(Optional.empty()));
         anIntervalLater();
@@ -111,7 +111,7 @@ class NoticeWatcherTest {
     }
 
     @Test
-    void tellsOnceThatReadingsFailAndGoesOn() {
+    void reportsOnceThatReadingsFailAndContinues() {
         fails("it is gone");
         subscriber.expectMessage(new NoticesUnknown("it is gone"));
         anIntervalLater();
@@ -123,7 +123,7 @@ class NoticeWatcherTest {
     }
 
     @Test
-    void tellsAgainAfterAFewMinutesThatReadingsFail() {
+    void reportsAgainAfterAFewMinutesThatReadingsFail() {
         fails("it is gone");
         subscriber.expectMessage(new NoticesUnknown("it is gone"));
         for (int i = 0; i < 27; i++) {
@@ -138,7 +138,7 @@ class NoticeWatcherTest {
     }
 
     @Test
-    void tellsWhatIsSoWhenItIsKnownAgain() {
+    void reportsTheNoticeWhenReadingsRecover() {
         reads(Optional.empty());
         subscriber.expectMessage(new Noticed(Optional.empty()));
         anIntervalLater();

@@ -78,14 +78,14 @@ class OffloadedCredentialsTest {
     }
 
     @Test
-    void findsThoseOfTheInstancesRole() {
+    void findsTheCredentialsOfTheInstanceRole() {
         assertEquals(
                 "ASIA1",
                 find(OffloadedCredentialsTest::role, Duration.ofSeconds(20)).accessKeyId());
     }
 
     @Test
-    void tellsWhatEachSourceSaid() {
+    void reportsWhatEachSourceSaid() {
         AwsFailure failure = failure(request -> ScriptedServer.text(404, ""), Duration.ofSeconds(20));
         assertEquals(Kind.NO_CREDENTIALS, failure.kind());
         assertTrue(failure.retryable());
@@ -104,7 +104,7 @@ class OffloadedCredentialsTest {
 
     /** The credentials of an instance role expire after hours, but periodic mode runs for days. */
     @Test
-    void findsNewOnesBeforeTheFirstAreOver() {
+    void renewsCredentialsBeforeTheyExpire() {
         AtomicInteger asked = new AtomicInteger();
         Function<Request, Answer> renewed = request -> {
             if (!request.target().equals(ROLES + "etcd")) {

@@ -186,7 +186,7 @@ class PekkoSdkHttpClientTest {
     }
 
     @Test
-    void takesTheLengthFromTheHeaderWhereTheBodyDoesNotTell() {
+    void takesTheLengthFromTheHeaderIfTheBodyDoesNotTell() {
         Content unknown = new Content(ByteString.fromString("some bytes"), Optional.empty());
         Request request = received(post(URI.create("http://replaced")).putHeader("Content-Length", "10"), unknown);
         assertEquals(Optional.of("10"), request.header("Content-Length"));
@@ -194,7 +194,7 @@ class PekkoSdkHttpClientTest {
     }
 
     @Test
-    void handsOnStatusHeadersAndBody() {
+    void returnsStatusHeadersAndBody() {
         String large = "0123456789abcdef".repeat(200_000);
         try (ScriptedServer server =
                 ScriptedServer.start(request -> ScriptedServer.http(400, "text/xml", request.body(), "X-Request: 7"))) {
@@ -288,7 +288,7 @@ class PekkoSdkHttpClientTest {
     }
 
     @Test
-    void speaksTlsOnlyWithWhomTheDefaultContextTrustsUnderTheRightName() throws Exception {
+    void verifiesTheCertificateAndTheHostName() throws Exception {
         SSLContext before = SSLContext.getDefault();
         SSLContext context = PemFixtures.serverContext();
         PekkoSdkHttpClient client = PekkoSdkHttpClient.create(kit.system(), Duration.ofSeconds(10));
@@ -309,7 +309,7 @@ class PekkoSdkHttpClientTest {
     }
 
     @Test
-    void tellsOfAHostNameThatCannotBeResolved() {
+    void reportsAHostNameThatCannotBeResolved() {
         assertEquals(
                 "no answer from http://no-such-host.invalid: the host name cannot be resolved",
                 failure(client(), URI.create("http://no-such-host.invalid")));

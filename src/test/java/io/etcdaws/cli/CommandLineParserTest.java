@@ -100,7 +100,7 @@ final class CommandLineParserTest {
         "--timeout 5s, requires --once or plan",
         "setup, only exists where a package has installed etcd-aws",
     })
-    void hintsInOneLineAtWhatIsWrong(String line, String words) {
+    void explainsAnErrorInOneLine(String line, String words) {
         String hint =
                 assertInstanceOf(CommandLineParser.Misuse.class, parse(line)).hint();
 
@@ -111,7 +111,7 @@ final class CommandLineParserTest {
     }
 
     @Test
-    void theSandboxesHelpHoldsItsOwnOptionsAlone() {
+    void theSandboxHelpShowsOnlyItsOwnOptions() {
         String help = shown("sandbox --help");
         assertTrue(help.startsWith("Usage: etcd-aws sandbox [-h] "), help);
         assertTrue(help.contains("--nodes"), help);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class CurlOptionsTest {
     @Test
-    void takesTheTlsOptionsApartAndJoined() {
+    void acceptsTlsOptionsWithSeparateOrAttachedValues() {
         List<String> given = CurlOptions.parse("--cacert /ca.pem --cert=/c.pem --key '/my key.pem' --insecure").stream()
                 .map(value -> value.key() + "=" + value.value())
                 .toList();
@@ -37,7 +37,7 @@ final class CurlOptionsTest {
     }
 
     @Test
-    void refusesAPasswordWithoutTellingIt() {
+    void refusesAPasswordWithoutPrintingIt() {
         String message = refusal("--cert /c.pem:secret");
 
         assertTrue(message.contains("file:password"), message);
@@ -46,7 +46,7 @@ final class CurlOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-uroot:hunter2", "--user=root:hunter2", "-k root:hunter2"})
-    void tellsNoMoreOfAnOptionThanItsName(String options) {
+    void printsOnlyTheNameOfAnOption(String options) {
         assertFalse(refusal(options).contains("root"), options);
     }
 

@@ -20,7 +20,7 @@ class DoctorRunnerTest {
         "AWS, permissions, allow it in the role",
         "ETCD_REFUSED, node, see journalctl"
     })
-    void saysWhatIsWrongIfItCannotLookAround(ExitCode code, String check, String fix) {
+    void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
         List<Check> checks = List.of(DoctorRunner.failed(new CommandFailed(code, "no answer")));
 
         JsonObject told = JsonParser.parseString(DoctorRunner.json(checks))

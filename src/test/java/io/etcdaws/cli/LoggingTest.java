@@ -39,7 +39,7 @@ final class LoggingTest {
 
     @ParameterizedTest
     @CsvSource({"ERROR, ERROR", "WARN, WARN", "INFO, WARN", "DEBUG, INFO", "TRACE, DEBUG"})
-    void tellsLessOfLibraries(LogPart.Level level, String ofLibraries) {
+    void logsLessForLibraries(LogPart.Level level, String ofLibraries) {
         Logging.configure(context, new LogPart(level, LogPart.Format.TEXT));
 
         assertEquals(
@@ -52,7 +52,7 @@ final class LoggingTest {
 
     @ParameterizedTest
     @CsvSource({"ERROR, ERROR", "INFO, WARN", "DEBUG, INFO", "TRACE, INFO"})
-    void neverTellsTheSecretsOfTheSdk(LogPart.Level level, String ofSecrets) {
+    void neverLogsTheSecretsOfTheSdk(LogPart.Level level, String ofSecrets) {
         Logging.configure(context, new LogPart(level, LogPart.Format.TEXT));
 
         for (String logger : List.of("auth.signer.Aws4Signer", "http.auth.aws.internal.signer.X", "request")) {
@@ -63,7 +63,7 @@ final class LoggingTest {
     }
 
     @Test
-    void replacesWhatWasInForceBefore() {
+    void replacesThePreviousConfiguration() {
         Logging.configure(context, Logging.UNTIL_SETTINGS_ARE_READ);
         Logging.configure(context, new LogPart(LogPart.Level.ERROR, LogPart.Format.JSON));
 
@@ -90,7 +90,7 @@ final class LoggingTest {
     }
 
     @Test
-    void letsNoMessageLookLikeALineOfItsOwnOrSteerATerminal() {
+    void escapesLineBreaksAndControlCharacters() {
         assertEquals(
                 "03:04:05.678 INFO  peer said: a\n    12:00:00.000 INFO fine \\u001b[31m\\u000d\n",
                 text(event("io.etcdaws.x", Level.INFO, "peer said: a\n12:00:00.000 INFO fine \u001b[31m\r")));

@@ -27,7 +27,7 @@ final class MainTest {
     }
 
     @Test
-    void endsAsTheRunnerSays() {
+    void exitsWithTheRunnersCode() {
         assertEquals(
                 ExitCode.REFUSED,
                 main(Map.of(), (invocation, settings) -> ExitCode.REFUSED).run("--once"));
@@ -57,14 +57,14 @@ final class MainTest {
     }
 
     @Test
-    void endsWithTwoForMisuseWithOneLineOnStandardError() {
+    void exitsWithTwoForMisuseWithOneLineOnStandardError() {
         assertEquals(ExitCode.CONFIGURATION, main().run("--frobnicate"));
         assertEquals("etcd-aws: unknown option '--frobnicate' (see etcd-aws --help)", errorLine());
         assertEquals("", results.toString(UTF_8));
     }
 
     @Test
-    void endsWithTwoForAWrongConfigurationNamingTheKey() {
+    void exitsWithTwoForAWrongConfigurationNamingTheKey() {
         assertEquals(
                 ExitCode.CONFIGURATION,
                 main(Map.of("ETCD_AWS_ETCD_API", "v1"), (invocation, settings) -> ExitCode.DONE)
@@ -73,7 +73,7 @@ final class MainTest {
     }
 
     @Test
-    void staysWithoutACommand() {
+    void runsPeriodicModeByDefault() {
         Runner runner = (invocation, settings) -> {
             invocations.add(invocation);
             return ExitCode.DONE;
@@ -84,7 +84,7 @@ final class MainTest {
     }
 
     @Test
-    void endsWithOneForABug() {
+    void exitsWithOneForABug() {
         Runner buggy = (invocation, settings) -> {
             throw new IllegalStateException("a bug, thrown by a test");
         };

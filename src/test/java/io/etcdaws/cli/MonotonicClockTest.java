@@ -12,7 +12,7 @@ final class MonotonicClockTest {
     private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
 
     @Test
-    void goesOnAsTimePassesFromWhereverTheCounterStands() {
+    void advancesWithTheCounter() {
         AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1);
         MonotonicClock clock = new MonotonicClock(() -> START, nanos::get);
 
@@ -22,7 +22,7 @@ final class MonotonicClockTest {
     }
 
     @Test
-    void tellsTimesByTheMachinesClockAsItIsSetNow() {
+    void reportsTimesByTheMachinesClockAsItIsSetNow() {
         AtomicLong nanos = new AtomicLong();
         AtomicReference<Instant> machine = new AtomicReference<>(START);
         MonotonicClock clock = new MonotonicClock(machine::get, nanos::get);

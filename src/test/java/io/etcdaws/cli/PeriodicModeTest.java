@@ -35,7 +35,7 @@ final class PeriodicModeTest {
     }
 
     @Test
-    void ofTwoReloadsTheLaterOneIsInForceHoweverLongTheFirstTakes() {
+    void theLaterReloadWinsEvenIfTheFirstIsSlow() {
         CountDownLatch reading = new CountDownLatch(1);
         AtomicInteger loads = new AtomicInteger();
         List<Settings> versions = List.of(every(20), every(40));
@@ -66,13 +66,13 @@ final class PeriodicModeTest {
     }
 
     @Test
-    void aReconcilerThatCannotBeMadeEndsItWithTheReason() {
+    void exitsWithTheReasonIfTheReconcilerCannotBeCreated() {
         IllegalStateException reason = new IllegalStateException("no such endpoint");
         assertEquals(reason, failure(outcome -> outcome.completeExceptionally(reason)));
     }
 
     @Test
-    void aReconcilerThatStopsWithoutAWordEndsIt() {
+    void exitsIfTheReconcilerStops() {
         assertEquals(
                 "the reconciler stopped unexpectedly", failure(outcome -> {}).getMessage());
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 final class PlanReportTest {
     @Test
-    void tellsWhyAContentCannotBeWritten() {
+    void reportsWhyAContentCannotBeWritten() {
         PlanReport report = report("a,b");
 
         String text = report.as(Invocation.OutputFormat.TEXT);
@@ -38,7 +38,7 @@ final class PlanReportTest {
     }
 
     @Test
-    void tellsTheContentThatWouldBeWritten() {
+    void reportsTheContentThatWouldBeWritten() {
         String text = report("me").as(Invocation.OutputFormat.TEXT);
 
         assertTrue(text.contains("/etc/peers would contain:\n  ETCD_INITIAL_CLUSTER_STATE=new\n"), text);

@@ -57,7 +57,7 @@ final class ProcessExitTest {
     }
 
     @Test
-    void isCalledOffByAnInterrupt() throws InterruptedException {
+    void isCancelledByAnInterrupt() throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         Thread thread = ProcessExit.after(Duration.ofMinutes(1), ended::countDown);
 

@@ -25,7 +25,7 @@ final class ServiceManagerTest {
             });
 
     @Test
-    void tellsWhatIsNewAndNothingTwice() {
+    void reportsWhatIsNewAndNothingTwice() {
         ended("waiting for others", false);
         ended("wrote the file", true);
         ended("wrote the file", true);
@@ -34,7 +34,7 @@ final class ServiceManagerTest {
     }
 
     @Test
-    void readinessThatCouldNotBeToldIsToldAfterTheNextRound() {
+    void retriesTheReadyNotificationAfterTheNextRound() {
         failure = Optional.of("Cannot allocate memory");
         ended("wrote the file", true);
         failure = Optional.empty();
@@ -45,7 +45,7 @@ final class ServiceManagerTest {
     }
 
     @Test
-    void tellsOneThingAtATimeAndTheLatestLast() {
+    void sendsNotificationsInOrder() {
         manager.ended(round("one", true));
         manager.ended(round("two", true));
         manager.ended(round("three", true));
@@ -55,7 +55,7 @@ final class ServiceManagerTest {
     }
 
     @Test
-    void tellsNobodyWhereNobodyListens() {
+    void sendsNothingWithoutAServiceManager() {
         new ServiceManager(Map.of(), work::add, news -> Optional.empty()).ended(round("one", true));
         assertEquals(0, work.size());
     }

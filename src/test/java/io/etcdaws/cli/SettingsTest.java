@@ -157,7 +157,7 @@ final class SettingsTest {
     }
 
     @Test
-    void saysOfEveryKeyWhatItIsFor() throws IOException {
+    void documentsEveryKey() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("application.conf"));
 
         for (int i = 0; i < lines.size(); i++) {
@@ -235,7 +235,7 @@ final class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"false", "No", "off", "0", "", "  "})
-    void believesAPlainNoForTheTag(String value) {
+    void acceptsAPlainNoForTheTag(String value) {
         assertFalse(
                 load(Map.of("PROXY_ASG", "masters", "ASG_BY_TAG", value)).aws().byTag());
     }
@@ -265,7 +265,7 @@ final class SettingsTest {
     }
 
     @Test
-    void takesAnEmptyVariableForNotSet() {
+    void treatsAnEmptyVariableAsUnset() {
         Settings settings = load(Map.of("ETCD_AWS_ETCD_DATA_DIR", "", "ETCD_AWS_ETCD_API", " ", "ETCD_CURLOPTS", ""));
 
         assertFalse(settings.dataDirectory().configured());
@@ -392,7 +392,7 @@ final class SettingsTest {
     }
 
     @Test
-    void refusesCertificatesWhereNothingIsEncrypted() {
+    void refusesCertificatesIfNothingIsEncrypted() {
         String message = refusal(Map.of("ETCD_CURLOPTS", "--cacert " + pem));
 
         assertTrue(message.contains("environment variable ETCD_CURLOPTS, --cacert"), message);
@@ -407,7 +407,7 @@ final class SettingsTest {
     }
 
     @Test
-    void reachesEtcdAtBothPortsOfAnAddressWithTlsIfEitherWantsIt() {
+    void reachesEtcdAtBothPortsOfAnAddressWithTlsIfEitherRequiresIt() {
         Address address = Address.parse("::1");
         EtcdSettings etcd = load(Map.of("ETCD_PEER_SCHEME", "https")).etcd();
 
@@ -433,7 +433,7 @@ final class SettingsTest {
     }
 
     @Test
-    void warnsOfWhatMayNotBeWanted() throws IOException {
+    void warnsAboutSuspiciousSettings() throws IOException {
         Path file = file("etcd-aws { etcd { username = root, password-file = \"" + pem
                 + "\", tls.insecure-skip-verify = yes }, once.timeout = 5s }");
 

@@ -71,7 +71,7 @@ class CredentialFilesTest {
     }
 
     @Test
-    void tellsUntilWhenEachCertificateIsValid() throws Exception {
+    void reportsUntilWhenEachCertificateIsValid() throws Exception {
         Credentials credentials = load(CA + OTHER_CA, EXPIRED_CERTIFICATE, CLIENT_KEY_PKCS8);
         assertEquals(
                 List.of("ca.pem", "ca.pem", "cert.pem"),
@@ -121,7 +121,7 @@ class CredentialFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "MA==", "MAA=", "MIA=", "MIR/////", "MCUCAQEEIA==", "oA==", "!!"})
-    void aKeyThatIsCutOffIsRefusedAndNothingWorse(String base64) {
+    void refusesATruncatedKey(String base64) {
         assertThrows(CredentialsException.class, () -> Pem.privateKey(block("EC PRIVATE KEY", base64)));
     }
 
@@ -147,7 +147,7 @@ class CredentialFilesTest {
     }
 
     @Test
-    void readsTheFilesAnewAndKeepsTheContextWhileTheyAreTheSame() throws Exception {
+    void readsTheFilesAgainAndKeepsTheContextWhileTheyAreTheSame() throws Exception {
         write(CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
         CredentialFiles files = new CredentialFiles(settings("https", Optional.empty()));
         Credentials first = files.load();
@@ -191,7 +191,7 @@ class CredentialFilesTest {
     }
 
     @Test
-    void aPasswordIsNeverPartOfATextForPeople() {
+    void neverPrintsAPassword() {
         assertEquals("root", new Credentials.Login("root", "secret").toString());
     }
 

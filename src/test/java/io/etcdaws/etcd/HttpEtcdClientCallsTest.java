@@ -56,7 +56,7 @@ class HttpEtcdClientCallsTest {
     }
 
     @Test
-    void tellsWhoAnsweredAndWhetherThroughAQuorum() {
+    void reportsWhoAnsweredAndWhetherThroughAQuorum() {
         serving(etcd.clientPort, "3.5.16");
         MemberList list = await(etcd.client().members(etcd.endpoint(), true));
         assertEquals(Optional.of(MemberId.parseHex(Transcripts.SELF_HEX)), list.answeredBy());
@@ -65,7 +65,7 @@ class HttpEtcdClientCallsTest {
     }
 
     @Test
-    void knowsThat34IgnoresTheWishForAQuorum() {
+    void knowsThat34CannotListMembersThroughAQuorum() {
         serving(etcd.clientPort, "3.4.23");
         assertFalse(await(etcd.client().members(etcd.endpoint(), true)).quorumRead());
     }
@@ -114,7 +114,7 @@ class HttpEtcdClientCallsTest {
     }
 
     @Test
-    void asksNoVersionForALearnerThatWouldMakeItAVoter() {
+    void neverAddsALearnerOnVersionsWithoutLearners() {
         etcd.clientPort
                 .on("GET /version", Transcripts.version("3.3.10", "3.3.0"))
                 .on("POST /v3beta/maintenance/status", Transcripts.STATUS_34);
@@ -273,7 +273,7 @@ class HttpEtcdClientCallsTest {
     }
 
     @Test
-    void tellsWhoHoldsTheLockAndLeavesNoLeaseBehind() {
+    void reportsWhoHoldsTheLockAndLeavesNoLeaseBehind() {
         serving(etcd.clientPort, "3.5.16")
                 .on("POST /v3/lease/grant", json(200, "{\"ID\":\"777\",\"TTL\":\"15\"}"))
                 .on(
@@ -362,7 +362,7 @@ class HttpEtcdClientCallsTest {
     }
 
     @Test
-    void tellsWhoHoldsTheLockOfV2() {
+    void reportsWhoHoldsTheLockOfV2() {
         String key = "/v2/keys/etcd-aws-membership-lock";
         servingV2(etcd.clientPort, "3.4.23")
                 .on("PUT " + key, json(412, "{\"errorCode\":105,\"message\":\"Key already exists\"}"))

@@ -63,7 +63,7 @@ class HttpEtcdClientProbeTest {
 
     /** The table of {@link EtcdClient#probe}. */
     @Test
-    void seesWhatTheTwoPortsSayTogether() throws IOException {
+    void combinesTheAnswersOfBothPorts() throws IOException {
         try (FullServer full = new FullServer()) {
             int refuses = ScriptedServer.refusingPort();
             List<Integer> clientPorts = List.of(
@@ -156,7 +156,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void whatIsAdvertisedAndCannotBeSpokenToIsRejected() {
+    void rejectsUnusableAdvertisedUrls() {
         assertTrue(rejection("http://127.0.0.1:99999").contains("is not a valid URL"));
         assertTrue(rejection("nonsense").contains("is not a valid URL"));
         assertTrue(rejection("https://127.0.0.1:2379")
@@ -274,7 +274,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void fallsBackToV2WhereTheGatewayIsOff() {
+    void fallsBackToV2IfTheGatewayIsOff() {
         servingV2(etcd.clientPort, "3.4.23");
         Serving seen = assertInstanceOf(Serving.class, etcd.probe());
         assertEquals(Api.V2, seen.api());
@@ -297,7 +297,7 @@ class HttpEtcdClientProbeTest {
 
     /** etcd 3.5.16 returns this error permanently if its log shows that the cluster was upgraded from etcd 2. */
     @Test
-    void saysWhatHelpsIfTheApiIsThereAndEtcdThinksTheClusterTooOldForIt() {
+    void explainsTheNotCapableError() {
         serving(etcd.clientPort, "3.5.16")
                 .on("POST /v3/maintenance/status", Transcripts.error35(503, 14, "etcdserver: not capable"));
         String said = assertInstanceOf(Rejected.class, etcd.probe()).detail();
@@ -305,7 +305,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void believesNoStaleLeaderOfV2() {
+    void ignoresAStaleLeaderOfV2() {
         servingV2(etcd.clientPort, "3.4.23")
                 .on("GET /v2/members/leader", json(503, "{\"message\":\"During election\"}"));
         Serving seen = (Serving) etcd.probe();
@@ -342,7 +342,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void saysHowTheApiIsSwitchedOnIfNeitherIs() {
+    void explainsHowToEnableAnApi() {
         etcd.clientPort.on("GET /version", Transcripts.version("3.4.23", "3.4.0"));
         String said = assertInstanceOf(Rejected.class, etcd.probe()).detail();
         assertTrue(said.contains("enable-grpc-gateway: true") && said.contains("--enable-v2"), said);
@@ -368,7 +368,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void anEtcdThatWantsALogInIsRejectedWithAHint() {
+    void anEtcdThatRequiresALogInIsRejectedWithAHint() {
         serving(etcd.clientPort, "3.5.30")
                 .on("POST /v3/maintenance/status", Transcripts.error35(400, 3, "etcdserver: user name is empty"));
         String said = assertInstanceOf(Rejected.class, etcd.probe()).detail();
@@ -435,7 +435,7 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
-    void anEtcdThatHangsAndGoesOnIsSeenAsItIs() {
+    void detectsThatEtcdHangsAndRecovers() {
         serving(etcd.clientPort, "3.5.16");
         assertInstanceOf(Serving.class, etcd.probe());
         etcd.clientPort.on("GET /version", HANG);

@@ -38,7 +38,7 @@ class HttpEtcdClientTlsTest {
     }
 
     @Test
-    void readsAnEtcdThatWantsAClientCertificate() throws Exception {
+    void readsAnEtcdThatRequiresAClientCertificate() throws Exception {
         EtcdSettings settings = settings(CA, true, false);
         Credentials credentials = new CredentialFiles(settings).load();
         assertInstanceOf(Serving.class, probe(settings, credentials, "https://127.0.0.1:" + server.port()));

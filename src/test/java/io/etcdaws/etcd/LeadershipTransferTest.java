@@ -57,7 +57,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void isRefusedButNeverForGoodWhereEtcdCannotDoIt() {
+    void isRefusedButNeverPermanentlyIfEtcdCannotDoIt() {
         etcd.movesTakeEffect = false;
         for (Kind kind : List.of(Kind.UNSUPPORTED, Kind.NOT_NOW, Kind.DENIED)) {
             etcd.moveFailure = Optional.of(new EtcdException(kind, "etcd says " + kind));
@@ -78,14 +78,14 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void isUncertainIfNobodyTellsWhoLeads() {
+    void isUncertainIfNobodyReportsWhoLeads() {
         etcd.moveFailure = Optional.of(new EtcdException(Kind.BROKEN, "broke"));
         etcd.beforeMove = () -> etcd.frozen.addAll(List.of("10.0.0.1", "10.0.0.2"));
         assertInstanceOf(Uncertain.class, run(transfer(2)));
     }
 
     @Test
-    void whatWasGivenUpIsNeverSent() {
+    void aCancelledTransferIsNeverSent() {
         LeadershipTransfer transfer = transfer(2);
         assertTrue(transfer.abandon());
         assertInstanceOf(Refused.class, run(transfer));

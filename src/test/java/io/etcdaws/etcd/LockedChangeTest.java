@@ -151,13 +151,13 @@ class LockedChangeTest {
     }
 
     @Test
-    void aMemberThatStoppedAnsweringWhereItWasListedIsMoved() {
+    void movesAMemberThatNoLongerAnswersAtItsListedUrl() {
         etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
         assertInstanceOf(Changed.class, apply(MOVE_3));
     }
 
     @Test
-    void tellsEachStepInOrderAlsoWhereItHadNothingToDo() {
+    void reportsAllStepsInOrderIncludingSkippedOnes() {
         List<String> steps = List.of("locked", "compared", "handed over", "checked", "sent", "read back", "unlocked");
         assertEquals(steps, stepsOf(() -> apply(ADD_4)));
         assertEquals(steps, stepsOf(() -> apply(new Remove(member(1, false)))));
@@ -185,7 +185,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void passesOverMembersThatDoNotAnswerARead() {
+    void skipsMembersThatDoNotAnswerARead() {
         etcd.mute.add("10.0.0.1");
         assertInstanceOf(Changed.class, apply(REMOVE_3));
         assertTrue(etcd.log.contains("10.0.0.2 remove 3"));
@@ -220,7 +220,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void aLockThatIsForbiddenIsRefusedForGoodWithTheWayOut() {
+    void aLockThatIsForbiddenIsRefusedPermanentlyWithTheFix() {
         etcd.lockFailure = failure(Kind.DENIED);
         assertRefusedForGood(apply(REMOVE_3), "etcd-aws/membership-lock", "root role");
     }
@@ -233,7 +233,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void aFullDatabaseOnlyKeepsChangesThatCouldCostTheQuorum() {
+    void aFullDatabaseBlocksOnlyChangesThatCouldCostTheQuorum() {
         etcd.lockFailure = failure(Kind.NO_SPACE);
         assertRefused(apply(REMOVE_3));
         assertRefused(apply(MOVE_3));
@@ -384,7 +384,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void whatWasGivenUpBeforeItWasSentIsNeverSent() {
+    void aCancelledChangeIsNeverSent() {
         LockedChange change = change(REMOVE_3, etcd.view(), etcd.voters());
         etcd.afterLock = () -> assertTrue(change.abandon());
         assertRefused(run(change));
@@ -393,7 +393,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void whatWasSentCannotBeGivenUp() {
+    void aSentChangeCannotBeCancelled() {
         LockedChange change = change(REMOVE_3, etcd.view(), etcd.voters());
         etcd.beforeChange = () -> assertFalse(change.abandon());
         assertInstanceOf(Changed.class, run(change));
@@ -489,13 +489,13 @@ class LockedChangeTest {
     }
 
     @Test
-    void aVoterThatNobodyToldWhereToFindCountsAsNotHealthy() {
+    void aVoterWithoutAKnownEndpointCountsAsUnhealthy() {
         assertRefused(run(change(ADD_4, etcd.view(), List.of(endpoint(1), endpoint(2)))));
         assertEquals(3, etcd.members.size());
     }
 
     @Test
-    void noVoterIsAddedWhereTheServingOnesWouldBeTooFew() {
+    void noVoterIsAddedIfTheServingOnesWouldBeTooFew() {
         Add voter = new Add(PeerUrl.parse("http://10.0.0.4:2380"), false);
         assertRefused(applyWithoutThird(voter), "quorum");
         assertRefused(applyWithoutThird(new Remove(member(2, false))));
@@ -522,7 +522,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void nothingIsChangedOnAnswersThatWaitedForAProgramThatWasPaused() {
+    void changesNothingIfTheProgramWasPausedAfterTheProbe() {
         // The results of the last probe are a minute old when they are read: voters may have failed since.
         assertRefused(run(in(new ElapsedTime(aMinuteAfter(2, TimeUnit.NANOSECONDS), () -> 0))), "60000 ms old");
         assertEquals(3, etcd.members.size());
@@ -530,7 +530,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void nothingIsChangedWhenTheLockMayBeOver() {
+    void changesNothingIfTheLockMayHaveExpired() {
         assertRefused(
                 run(in(new ElapsedTime(aMinuteAfter(1, TimeUnit.NANOSECONDS), () -> 0))), "lock may have expired");
         assertEquals(3, etcd.members.size());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Joining a cluster that serves, or only following it. */
 class JoinIT extends WholeProgramTest {
     @Test
-    void theReplacementOfATerminatedNodeDoesWhatItsPlanHasTold() {
+    void aReplacementFollowsItsPlan() {
         LabGroup three = groupOf(3).serving();
         three.node(2).terminate();
         // It may have been the leader.
@@ -41,7 +41,7 @@ class JoinIT extends WholeProgramTest {
     }
 
     @Test
-    void anEtcdWithoutAnyApiForUsIsNoSignThatThereIsNoCluster() {
+    void formsNoClusterBesideAnEtcdWithoutAUsableApi() {
         LabGroup group = groupOf(1, Etcd.V3_4, "--enable-grpc-gateway=false").serving();
         group.cloud().setDesired(2);
         LabNode joining = group.launch();
@@ -99,7 +99,7 @@ class JoinIT extends WholeProgramTest {
     }
 
     @Test
-    void aPasswordIsShownToAClusterThatWantsOne() throws IOException {
+    void logsInToAClusterThatRequiresAPassword() throws IOException {
         LabGroup group = groupOf(1).serving();
         LabNode member = group.node(0);
         member.etcdctl("user", "add", "root:secret").succeeded();

@@ -190,7 +190,7 @@ class PeriodicIT extends SharedGroupTest {
     }
 
     @Test
-    void aMemberThatIsNobodysInstanceIsReportedAndStays() {
+    void aForeignMemberIsReportedAndStays() {
         LiveGroup live = live();
         LabNode stranger = live().group().outsider("stranger");
         live.leader().changeMembers("member", "add", "stranger", "--peer-urls=" + stranger.peerUrl());
@@ -218,7 +218,7 @@ class PeriodicIT extends SharedGroupTest {
     // Termination notices.
 
     @Test
-    void theMemberOfASpotInstanceThatIsToEndLeavesBeforeItAndTheOthersRunTheirCommand() {
+    void anInterruptedSpotInstanceLeavesAndTheOthersRunTheirCommand() {
         LiveGroup live = live();
         LabNode leaving = live.leader();
         live.mayLeave(leaving.id());

@@ -91,7 +91,7 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     @Test
-    void repeatsWhatS3RefusesForNow() throws IOException {
+    void retriesTemporaryS3Errors() throws IOException {
         Iterator<Integer> answers = List.of(503, 500, 200).iterator();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {

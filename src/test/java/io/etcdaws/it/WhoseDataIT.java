@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The owner of a node's data determines whether etcd starts with it, and whether a new cluster may form. */
 class WhoseDataIT extends WholeProgramTest {
     @Test
-    void aWholeGroupThatRebootsGoesOnEvenWhereItsDataCannotBeSeen() {
+    void aWholeGroupThatRebootsContinuesEvenIfItsDataCannotBeSeen() {
         LabGroup three = groupOf(3, Etcd.V3_4).serving();
         three.nodes().forEach(LabNode::killEtcd);
 
@@ -39,7 +39,7 @@ class WhoseDataIT extends WholeProgramTest {
     @EnumSource(
             value = Etcd.class,
             names = {"V3_4", "V3_5"})
-    void aRestoredClusterThatHasNoQuorumYetIsNotFormedAnew(Etcd version) {
+    void aRestoredClusterThatHasNoQuorumYetIsNotFormedAgain(Etcd version) {
         LabGroup three = groupOf(3, version);
         restoreOnFirst(three, "etcdctl");
 
@@ -48,7 +48,7 @@ class WhoseDataIT extends WholeProgramTest {
 
     /** Since 3.6, a restored member reports its cluster version, which another etcd requires to join. */
     @Test
-    void aRestoredClusterThatHasNoQuorumYetIsJoinedWhereItTellsItsVersion() {
+    void aRestoredClusterThatHasNoQuorumYetIsJoinedIfItReportsItsVersion() {
         LabGroup three = groupOf(3, Etcd.V3_6);
         restoreOnFirst(three, "etcdutl");
         LabNode joining = three.node(1).knowingItsData();
@@ -148,7 +148,7 @@ class WhoseDataIT extends WholeProgramTest {
 
     /** etcd creates its database before its write-ahead log. If it exits in between, it has never been a member. */
     @Test
-    void whatAnEtcdLeavesThatEndedInItsFirstStartIsNoData() {
+    void filesFromAFailedFirstStartDoNotCountAsData() {
         LabGroup one = groupOf(1, Etcd.V3_6);
         LabNode node = one.node(0).knowingItsData();
         String unreachable = "default=http://localhost:2380,other=http://" + node.address() + ":1";

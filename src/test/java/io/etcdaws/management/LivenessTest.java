@@ -13,7 +13,7 @@ class LivenessTest {
     private final Liveness liveness = new Liveness(clock, Duration.ofMinutes(5));
 
     @Test
-    void livesBeforeItsFirstRoundForAsLongAsARoundMayLast() {
+    void isLiveForALimitedTimeBeforeTheFirstRound() {
         clock.forward(Duration.ofMinutes(5));
         assertTrue(lives());
         clock.forward(Duration.ofMillis(1));
@@ -21,7 +21,7 @@ class LivenessTest {
     }
 
     @Test
-    void livesWhileARoundLastsForSoLong() {
+    void isLiveUntilARoundTakesTooLong() {
         clock.forward(Duration.ofHours(1));
         liveness.began(clock.instant());
         clock.forward(Duration.ofMinutes(5));
@@ -31,7 +31,7 @@ class LivenessTest {
     }
 
     @Test
-    void livesThroughAPauseAndForSoLongAfterIt() {
+    void isLiveUntilTheNextRoundIsOverdue() {
         liveness.began(T0);
         liveness.ended(Sights.failed(1));
         clock.forward(Duration.ofSeconds(32).plusMinutes(5));

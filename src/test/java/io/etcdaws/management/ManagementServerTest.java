@@ -54,7 +54,7 @@ class ManagementServerTest {
     }
 
     @Test
-    void servesAllOfItFreshlyAndWithoutRedirects() throws Exception {
+    void servesAllPathsWithoutCachingOrRedirects() throws Exception {
         readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         for (String path : List.of(
                 "/", "/page.js", "/page.css", "/view.json", "/status", "/metrics", "/health/live", "/health/ready")) {
@@ -184,7 +184,7 @@ class ManagementServerTest {
     }
 
     @Test
-    void anAnswerThatBreaksIsABugAndNoMore() throws Exception {
+    void survivesAFailingHandler() throws Exception {
         ManagementServer broken = start(new Pages(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("secret")),
                 readiness,

@@ -28,7 +28,7 @@ class MetricsTest {
     private final Metrics metrics = new Metrics(clock, "1.2.3");
 
     @Test
-    void allOfThemAreThereFromTheStart() {
+    void allMetricsExistFromTheStart() {
         Map<String, Double> samples = scrape();
         assertEquals(0, samples.get("etcd_aws_rounds_total{result=\"failed\"}"));
         assertEquals(0, samples.get("etcd_aws_decisions_total{rule=\"no-change-needed\"}"));
@@ -42,7 +42,7 @@ class MetricsTest {
     }
 
     @Test
-    void countsRoundsByWhatCameOfThemAndDecisionsByRule() {
+    void countsRoundsByResultAndDecisionsByRule() {
         metrics.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         metrics.ended(Sights.round(2, Sights.healthy(), Sights.refusal()));
         metrics.ended(Sights.round(
@@ -76,7 +76,7 @@ class MetricsTest {
     }
 
     @Test
-    void nothingStaysOfWhatIsGone() {
+    void dropsStaleSeries() {
         metrics.certificates(List.of(new Expiry("/etc/old.pem", Instant.ofEpochSecond(7))));
         metrics.ended(Sights.round(
                 1,
@@ -97,7 +97,7 @@ class MetricsTest {
     }
 
     @Test
-    void tellsTheFirstExpiryOfEachFileWhateverItsName() {
+    void reportsTheFirstExpiryOfEachFileWhateverItsName() {
         metrics.certificates(List.of(
                 new Expiry("/etc/ca.pem", Instant.ofEpochSecond(2_000_000_000)),
                 new Expiry("/etc/ca.pem", Instant.ofEpochSecond(1_900_000_000)),
@@ -132,7 +132,7 @@ class MetricsTest {
     }
 
     @Test
-    void tellsWhetherThisNodeIsReadyAndLeads() {
+    void reportsWhetherThisNodeIsReadyAndLeads() {
         Map<String, Double> samples = PrometheusText.parse(metrics.text(true, true));
         assertEquals(1, samples.get("etcd_aws_ready"));
         assertEquals(1, samples.get("etcd_aws_leader"));

@@ -76,7 +76,7 @@ class NodeViewTest {
     }
 
     @Test
-    void theTimelineTellsWhenBackupsFailAndWhenTheyWorkAgain() {
+    void theTimelineReportsWhenBackupsFailAndWhenTheyWorkAgain() {
         status.backups(Backups.NOT_CONFIGURED);
         status.backups(Backups.NOT_CONFIGURED);
         status.backups(new Backups(Optional.of("s3://backups"), Optional.empty(), Optional.empty()));
@@ -139,7 +139,7 @@ class NodeViewTest {
     }
 
     @Test
-    void theTimelineTellsEachChangeOnceWithItsRuleAndEvidence() {
+    void theTimelineReportsEachChangeOnceWithItsRuleAndEvidence() {
         status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         status.ended(Sights.round(2, Sights.healthy(), Sights.converged()));
         long known = view().events().size();

@@ -153,7 +153,7 @@ class ReadinessTest {
     }
 
     @Test
-    void aProxyIsReadyWhereAClusterWasSeenAndTheFileIsInPlace() {
+    void aProxyIsReadyIfAClusterWasSeenAndTheFileIsInPlace() {
         List<Boolean> present = new ArrayList<>(List.of(false));
         Readiness proxy = Readiness.ofProxy(clock, LATEST, () -> CompletableFuture.completedFuture(present.get(0)));
         proxy.ended(Sights.round(1, Sights.healthy(), Sights.converged()));

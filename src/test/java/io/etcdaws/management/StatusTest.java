@@ -41,7 +41,7 @@ class StatusTest {
     }
 
     @Test
-    void tellsTheDecisionInFullWithItsWayOut() {
+    void reportsTheDecisionInFullWithItsFix() {
         status.ended(Sights.round(
                 7, Sights.healthy(), Sights.refusal(), new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two")));
         assertEquals("refuse", at("decision.kind"));
@@ -55,7 +55,7 @@ class StatusTest {
     }
 
     @Test
-    void aRoundThatSawNothingLeavesWhatWasSeenLast() {
+    void keepsTheLastObservationIfARoundHasNone() {
         status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         status.ended(Sights.failed(2));
         assertEquals("no-change-needed", at("decision.rule"));
@@ -64,7 +64,7 @@ class StatusTest {
     }
 
     @Test
-    void tellsTimesByTheMachinesClockAsItIsSetWhenAsked() {
+    void reportsTimesByTheMachinesClockAsItIsSetWhenAsked() {
         status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         clock.setMachine(Duration.ofDays(365));
         for (String place : List.of("startedAt", "observation.at", "round.startedAt", "history.0.startedAt")) {
@@ -73,7 +73,7 @@ class StatusTest {
     }
 
     @Test
-    void tellsOfANoticeAndOfAConfigurationThatWasRefused() {
+    void reportsANoticeAndOfAConfigurationThatWasRefused() {
         Notice notice = new Notice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon");
         status.ended(Sights.round(
                 1, Sights.observation("InService", Optional.of(notice), Sights.peers()), Sights.converged()));
@@ -85,7 +85,7 @@ class StatusTest {
     }
 
     @Test
-    void remembersTheLastFiftyOfEachTheLastFirst() {
+    void keepsTheLastFiftyEntriesNewestFirst() {
         for (int i = 1; i <= 60; i++) {
             status.ended(Sights.failed(i));
             status.changed(Sights.audit(new Changed(List.of(), "number " + i)));

@@ -46,13 +46,13 @@ class AddressTest {
     @ValueSource(
             strings = {"", " ", "10.0.0.1 ", "a b", "http://a", "a/b", "-a", "a..b", "null?", "g::1", ":", "1:2", "[::1"
             })
-    void whatIsNoAddressIsRefused(String text) {
+    void refusesInvalidAddresses(String text) {
         assertThrows(IllegalArgumentException.class, () -> Address.parse(text));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.256", "999.0.0.1", "zz::1"})
-    void whatOnlyLooksLikeALiteralIsRefusedWithoutALookUp(String text) {
+    void refusesInvalidLiteralsWithoutADnsLookUp(String text) {
         assertTimeoutPreemptively(
                 Duration.ofMillis(500), () -> assertThrows(IllegalArgumentException.class, () -> Address.parse(text)));
     }

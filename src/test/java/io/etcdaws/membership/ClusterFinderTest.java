@@ -32,13 +32,13 @@ class ClusterFinderTest {
     }
 
     @Test
-    void findsNothingWhereNobodyServesOrHoldsData() {
+    void findsNothingIfNobodyServesOrHoldsData() {
         scene.peer("a", "not-serving").peer("b", "silent").peer("c", "rejected");
         assertInstanceOf(Nothing.class, found());
     }
 
     @Test
-    void aClusterAtAnAddressThatOnlyAMemberListLeadsToIsNoneOfOurs() {
+    void ignoresAnotherClusterOutsideTheGroup() {
         scene.peer("a", "serving no-quorum").peer("10.9.9.9", "serving leader cluster beef as 9");
         assertInstanceOf(WithoutQuorum.class, found());
     }
@@ -65,13 +65,13 @@ class ClusterFinderTest {
     }
 
     @Test
-    void twoLeadersOfOneTermWithDifferentListsAreNotBelieved() {
+    void twoLeadersOfOneTermWithDifferentListsAreNotTrusted() {
         scene.list("old", "a, b").peer("a", "serving leader list old term 3").peer("c", "serving leader term 3");
         assertInstanceOf(Disagreeing.class, found());
     }
 
     @Test
-    void aLeaderThatDoesNotListItselfIsNotBelieved() {
+    void aLeaderThatDoesNotListItselfIsNotTrusted() {
         scene.list("none", "").peer("a", "serving leader as 1 list none");
         assertInstanceOf(Disagreeing.class, found());
         scene.list("others", "b").peer("a", "serving leader as 1 list others");
@@ -79,13 +79,13 @@ class ClusterFinderTest {
     }
 
     @Test
-    void aMajorityThatAgreesIsBelievedWithoutTheLeader() {
+    void aMajorityThatAgreesIsTrustedWithoutTheLeader() {
         scene.peer("a", "silent").peer("b", "serving").peer("c", "serving");
         assertEquals(List.of("1", "2", "3"), ids(found()));
     }
 
     @Test
-    void aMinorityIsNotBelieved() {
+    void aMinorityIsNotTrusted() {
         scene.peer("a", "silent").peer("b", "serving").peer("c", "silent");
         assertInstanceOf(Disagreeing.class, found());
     }
@@ -97,7 +97,7 @@ class ClusterFinderTest {
     }
 
     @Test
-    void twoListsThatEachHaveTheirMajorityAreNotBelieved() {
+    void twoListsThatEachHaveTheirMajorityAreNotTrusted() {
         scene.list("alone", "a")
                 .peer("a", "serving list alone")
                 .peer("b", "serving")
@@ -112,7 +112,7 @@ class ClusterFinderTest {
     }
 
     @Test
-    void learnersHaveNoSay() {
+    void ignoresTheListsOfLearners() {
         scene.members("a", "b learner", "c learner").peer("b", "serving").peer("c", "serving");
         assertInstanceOf(Disagreeing.class, found());
     }
@@ -171,7 +171,7 @@ class ClusterFinderTest {
     }
 
     @Test
-    void whatIsNotPlainAbsenceAtOneUrlCountsForTheMember() {
+    void aMemberIsAbsentOnlyIfAllItsUrlsRefuse() {
         scene.members("a", "3 i-0000000c 10.0.0.3,10.0.7.3")
                 .peer("a", "serving leader")
                 .peer("c", "not-serving")
@@ -180,7 +180,7 @@ class ClusterFinderTest {
     }
 
     @Test
-    void aMemberThatSilencesOneUrlAndRejectsAtTheOtherRejects() {
+    void aRejectionOutweighsSilenceAtAnotherUrl() {
         scene.members("a", "3 i-0000000c 10.0.0.3,10.0.7.3")
                 .peer("a", "serving leader")
                 .peer("c", "silent")

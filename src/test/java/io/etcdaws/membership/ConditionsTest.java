@@ -47,12 +47,12 @@ class ConditionsTest {
     }
 
     @Test
-    void whereAllIsWellThereIsNone() {
+    void aHealthyClusterHasNoConditions() {
         assertEquals(List.of(), conditions(scene(A, B, C)));
     }
 
     @Test
-    void nodesThatStartedWithDifferentListsAreToldTheWayOut() {
+    void nodesThatStartedWithDifferentListsAreToldTheFix() {
         Scene scene = scene("a forming list one", "b forming list other", "c not-serving")
                 .list("one", "a, b")
                 .list("other", "b, c");
@@ -99,7 +99,7 @@ class ConditionsTest {
     }
 
     @Test
-    void aClusterAtAStrangersAddressIsNone() {
+    void aClusterOutsideTheGroupIsNotReported() {
         hasNot(Kind.SEVERAL_CLUSTERS, scene(A, B, C).peer("10.0.0.9", "serving cluster c2 as 9"));
     }
 
@@ -135,7 +135,7 @@ class ConditionsTest {
     }
 
     @Test
-    void aQuorumThatIsLostForGoodIsReportedWithTheWayOut() {
+    void aQuorumThatIsLostPermanentlyIsReportedWithTheFix() {
         Scene scene = scene(
                 "a voter no-quorum",
                 "b voter silent, terminated outside 0s 1",
@@ -167,7 +167,7 @@ class ConditionsTest {
     }
 
     @Test
-    void anEvenNumberOfVotersIsReportedWhereTheGroupWantsIt() {
+    void anEvenNumberOfVotersIsReportedIfTheGroupWantsIt() {
         Scene four = scene(A, B, C, D);
         has(Kind.EVEN_VOTERS, "4 voters", "--desired-capacity 5", four);
         hasNot(Kind.EVEN_VOTERS, four.desired(3));
@@ -208,7 +208,7 @@ class ConditionsTest {
     }
 
     @Test
-    void theyAreSortedAndEachHasAWayOut() {
+    void theyAreSortedAndEachHasAFix() {
         Scene scene = scene(A, D, "e voter version 3.1.0, outside")
                 .member("3 zebra 10.0.0.3")
                 .member("2 ape 10.0.0.2")

@@ -27,7 +27,7 @@ class DataVersionTest {
     }
 
     @Test
-    void whoeverWentBackInTimeWantedTheHistorySince() {
+    void aRestoredClusterIsNewerThanTheOneItReplaced() {
         assertTrue(version(PRESENT, 3, 0).isNewerThan(version(OLD, 99, 10), MARK));
         assertFalse(version(OLD, 99, 10).isNewerThan(version(PRESENT, 3, 0), MARK));
     }

@@ -22,12 +22,12 @@ class DescribeTest {
         "PT62M5S, 62 min 5 s",
         "PT-3S, 0.0 s"
     })
-    void aDurationIsSaidInSecondsOrMinutes(Duration duration, String said) {
+    void aDurationIsDescribedInSecondsOrMinutes(Duration duration, String said) {
         assertEquals(said, Describe.duration(duration));
     }
 
     @Test
-    void anEndlessDurationIsSaidToo() {
+    void anEndlessDurationIsDescribedToo() {
         assertEquals("153722867280912930 min 7 s", Describe.duration(Duration.ofSeconds(Long.MAX_VALUE)));
     }
 
@@ -50,7 +50,7 @@ class DescribeTest {
     }
 
     @Test
-    void anInstanceIsSaidWithBothItsStates() {
+    void anInstanceIsDescribedWithBothItsStates() {
         assertEquals(
                 "i-0000000c (Pending:Wait, pending)",
                 Describe.instance(Lines.instance("i-0000000c - Pending:Wait pending")));

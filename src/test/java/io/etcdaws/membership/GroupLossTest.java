@@ -60,13 +60,13 @@ class GroupLossTest {
     }
 
     @Test
-    void aNodeThatBootsGetsItsFileAllTheSame() {
+    void aNodeThatBootsGetsItsFileAnyway() {
         assertDecides("write new", scene().periodic());
         assertDecides("write new", scene().settled().once());
     }
 
     @Test
-    void twoClustersWithQuorumAreRefusedAllTheSame() {
+    void twoClustersWithQuorumAreRefusedAnyway() {
         assertDecides("refuse", scene().settled().nodes("d serving leader cluster c2 as 1"));
     }
 

@@ -61,7 +61,7 @@ class IdsTest {
     @ValueSource(
             strings = {"", "null", "i-", "i-xyz", "i-123", "i-0598c7d356eba48d7f", "I-0598c7d356eba48d7", "i-0598c7d3\n"
             })
-    void whatIsNoInstanceIdIsNoName(String text) {
+    void otherNamesAreNotInstanceIds(String text) {
         assertThrows(IllegalArgumentException.class, () -> new InstanceId(text));
         assertEquals(Optional.empty(), InstanceId.fromName(text));
     }

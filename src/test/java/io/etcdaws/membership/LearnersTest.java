@@ -44,13 +44,13 @@ class LearnersTest {
         "rejected, waits",
         "holds-data, waits"
     })
-    void aLearnerInStepIsOneThatFollowsTheLeaderClosely(String seen, String verdict) {
+    void aLearnerHasCaughtUpIfItIsCloseToTheLeader(String seen, String verdict) {
         scene.peer("c", seen);
         assertEquals(verdict, verdict());
     }
 
     @Test
-    void whereTheLeadersIndexIsNotKnownNoLearnerIsInStep() {
+    void noLearnerHasCaughtUpIfTheLeadersIndexIsUnknown() {
         scene.peer("a", "serving leader index 0");
         assertEquals("waits", verdict());
         scene.peer("a", "serving index 50000");
@@ -58,7 +58,7 @@ class LearnersTest {
     }
 
     @Test
-    void aLearnerThatIsNotSaidToHaveStartedIsNotInStep() {
+    void aLearnerThatHasNotStartedHasNotCaughtUp() {
         scene.members("a", "b", "c unnamed learner");
         assertEquals("waits", verdict());
     }
@@ -89,7 +89,7 @@ class LearnersTest {
     }
 
     @Test
-    void aLearnerInStepIsNeverStuck() {
+    void aLearnerThatHasCaughtUpIsNeverStuck() {
         scene.learnerIdle("c", "1h");
         assertEquals("ready", verdict());
     }
@@ -101,7 +101,7 @@ class LearnersTest {
         "etcd3, c running in-group 1h 9, stuck",
         "etcd3, - not-found outside 1h 9, waits"
     })
-    void aLearnerThatMapsToNoInstanceIsSomebodyElses(String name, String sighting, String verdict) {
+    void aLearnerWithoutAnInstanceIsForeign(String name, String sighting, String verdict) {
         scene.members("a", "b", "3 " + name + " 10.0.0.3 learner")
                 .peer("c", "not-serving")
                 .sighting("c", sighting)

@@ -50,7 +50,7 @@ class LeavingTest {
     // The group still shows this instance in service: its answer is older than the notice, and a hook may hold the
     // instance.
     @CsvSource({"TERMINATING, wait until safe", "INTERRUPTED, remove a", "AT_RISK, move leadership to b"})
-    void onlyAnEndMakesAMemberLeaveThatIsNeeded(Kind kind, String decided) {
+    void aNeededMemberLeavesOnlyOnTermination(Kind kind, String decided) {
         assertDecides(decided, scene(kind));
     }
 
@@ -93,7 +93,7 @@ class LeavingTest {
 
     @ParameterizedTest
     @CsvSource({"1, remove a", "2, remove a", "3, move leadership to b"})
-    void aNodeAtRiskLeavesOnlyWhereTheGroupHasItsVotersWithoutIt(int desired, String decided) {
+    void aNodeAtRiskLeavesOnlyIfTheGroupHasItsVotersWithoutIt(int desired, String decided) {
         assertDecides(decided, scene(Kind.AT_RISK).desired(desired));
     }
 
@@ -116,18 +116,18 @@ class LeavingTest {
     }
 
     @Test
-    void aNodeAtRiskLeavesUnderTheGuardOfQuorumOnly() {
+    void aNodeAtRiskLeavesOnlyIfQuorumRemains() {
         // One healthy voter meets the desired capacity, but is not a quorum of the two remaining voters.
         assertDecides("move leadership to b", scene(Kind.AT_RISK).desired(1).peer("c", "silent"));
     }
 
     @Test
-    void aVoterThatIsNotHealthyLeadsAfterNobody() {
+    void anUnhealthyVoterNeverGetsTheLeadership() {
         assertDecides("move leadership to c", scene(Kind.AT_RISK).peer("b", "silent"));
     }
 
     @Test
-    void afterTheLastByIdComesTheFirst() {
+    void leadershipWrapsAroundToTheLowestId() {
         assertDecides(
                 "move leadership to a",
                 Scene.of("c").settled().notice(Kind.AT_RISK).nodes("a voter", "b voter", "c leader"));
@@ -150,7 +150,7 @@ class LeavingTest {
         "Terminating:Proceed, wait for others",
         "Pending:Wait, wait for others"
     })
-    void aHookIsCompletedOnlyWhereOneHoldsTheInstance(String lifecycle, String decided) {
+    void aHookIsCompletedOnlyIfOneHoldsTheInstance(String lifecycle, String decided) {
         assertDecides(
                 decided,
                 scene(Kind.TERMINATING, "a not-serving, " + lifecycle, "b leader")
@@ -163,7 +163,7 @@ class LeavingTest {
     }
 
     @Test
-    void whatTheMetadataSaidIsTold() {
+    void theReasonQuotesTheNotice() {
         String told = Golden.told(scene(Kind.TERMINATING).decide());
         assertTrue(told.contains("instance metadata: told so"), told);
     }

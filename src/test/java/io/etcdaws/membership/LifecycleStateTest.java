@@ -46,7 +46,7 @@ class LifecycleStateTest {
         "Warmed:Hibernated, NOT_YET",
         "SomethingOfTheFuture, EXPECTED"
     })
-    void everyStateHasItsStanding(String state, Standing standing) {
+    void classifiesEveryState(String state, Standing standing) {
         assertEquals(standing, new LifecycleState(state).standing());
     }
 
@@ -54,7 +54,7 @@ class LifecycleStateTest {
     @EnumSource(
             value = InstanceState.class,
             names = {"SHUTTING_DOWN", "TERMINATED"})
-    void anInstanceThatIsOverInEc2IsNotExpectedWhateverItsGroupSays(InstanceState state) {
+    void aTerminatedInstanceIsNeverExpected(InstanceState state) {
         String name = state.name().toLowerCase(Locale.ROOT).replace('_', '-');
         assertFalse(Lines.instance("i-0000000a 10.0.0.1 InService " + name).expected());
     }

@@ -30,7 +30,7 @@ class PeerUrlTest {
     }
 
     @Test
-    void aMemberIsAtItsAddressesAndAtNoneThatStartsLikeThem() {
+    void matchesWholeAddressesOnly() {
         Member member = Lines.member("1 i-0000000a 10.0.0.10,http://etcd-0.example:2380");
         assertTrue(member.isAt(Address.parse("10.0.0.10")));
         assertTrue(member.isAt(Address.parse("ETCD-0.example")));
@@ -49,7 +49,7 @@ class PeerUrlTest {
                 "http://10.0.0.1:0",
                 "http://10.0.0.1:99999"
             })
-    void whatIsNoUrlWithHostAndPortIsRefused(String text) {
+    void requiresHostAndPort(String text) {
         assertThrows(IllegalArgumentException.class, () -> PeerUrl.parse(text));
     }
 }

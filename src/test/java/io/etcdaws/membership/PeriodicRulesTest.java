@@ -21,7 +21,7 @@ class PeriodicRulesTest {
     }
 
     @Test
-    void thisNodesOwnLaunchComesBeforeTheDead() {
+    void completesItsLaunchBeforeRemovingDeadMembers() {
         decides(
                 "complete-launch: complete launching",
                 scene("a leader, Pending:Wait", "b voter", "c voter silent, terminated outside 0s 1"));
@@ -33,7 +33,7 @@ class PeriodicRulesTest {
         "index 9000, serving, promote-learner: promote d",
         "index 10, serving, remove-stuck-learner: remove d",
     })
-    void theDeadGoBeforeLearnersAndLearnersInStepBeforeThoseThatAreStuck(String learner, String fifth, String decided) {
+    void removesDeadMembersThenPromotesThenRemovesStuckLearners(String learner, String fifth, String decided) {
         decides(
                 decided,
                 scene(
@@ -63,7 +63,7 @@ class PeriodicRulesTest {
         // The listed address is an alias of the instance.
         "i-0000000c 10.0.0.9 InService running 10.0.0.3, as 3, no-change-needed: converged"
     })
-    void aPeerUrlIsCorrectedWhereTheMemberItselfAnswersAtItsInstance(String instance, String seen, String decided) {
+    void aPeerUrlIsCorrectedIfTheMemberItselfAnswersAtItsInstance(String instance, String seen, String decided) {
         decides(decided, moved(instance, seen));
     }
 
@@ -81,7 +81,7 @@ class PeriodicRulesTest {
     }
 
     @Test
-    void aMarkOfThisVeryClusterIsNotWrittenAgainAtTheOperatorsWord() {
+    void doesNotRewriteTheMarkOfTheSameClusterWhenForced() {
         decides(
                 "no-change-needed: converged",
                 scene("a leader", "b voter", "c voter").givenUp("c1"));
@@ -89,7 +89,7 @@ class PeriodicRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"not-serving", "silent", "no-quorum"})
-    void aNodeWhoseOwnMemberIsNotHealthyKeepsNothingUp(String own) {
+    void anUnhealthyNodeChangesNoMembers(String own) {
         decides(
                 "continue-as-member: write new",
                 scene("a voter " + own, "b leader", "c voter, outside", "d voter silent, terminated outside 0s 1"));
@@ -108,14 +108,14 @@ class PeriodicRulesTest {
     }
 
     @Test
-    void aWaitIsOneForTimeOnlyWhereTimeIsAllThatIsMissing() {
+    void distinguishesWaitingForTimeFromWaitingForOthers() {
         String pending = "c voter silent, not-found outside 1s 1";
         decides("wait-for-others: wait for time", scene("a leader", "b voter", pending));
         decides("wait-for-others: wait for others", scene("a leader", "b voter", pending, "d unasked"));
     }
 
     @Test
-    void aDeadMemberThatQuorumForbidsToRemoveIsWaitedFor() {
+    void waitsIfRemovingADeadMemberWouldCostQuorum() {
         decides(
                 "wait-for-others: wait for others",
                 scene("a leader", "b voter silent, not-found outside 1s 1", "c voter silent, terminated outside 1s 1"));

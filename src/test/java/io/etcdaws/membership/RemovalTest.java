@@ -48,7 +48,7 @@ class RemovalTest {
         "c running in-group 24h 999, stays",
         "c pending in-group 24h 999, stays"
     })
-    void theFateOfTheInstanceDecides(String sighting, String verdict) {
+    void theInstanceStateDecides(String sighting, String verdict) {
         scene.sighting("c", sighting);
         assertEquals(verdict, verdict());
     }
@@ -121,7 +121,7 @@ class RemovalTest {
         "c terminated outside 0s 1, remove",
         "c running in-group 24h 999, stays"
     })
-    void aMemberThatNeverStartedWhereNoInstanceIsKnownIsGivenMoreTime(String sighting, String verdict) {
+    void anUnstartedMemberWithoutAnInstanceGetsMoreTime(String sighting, String verdict) {
         scene.members("a", "b", "c unnamed").sighting("c", sighting);
         assertEquals(verdict, verdict());
     }

@@ -26,7 +26,7 @@ class RetentionTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void deletesNothingOfNothing() {
+    void acceptsAnEmptyList() {
         assertEquals(Set.of(), Retention.expired(Set.of()));
     }
 

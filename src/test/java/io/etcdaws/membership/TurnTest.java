@@ -49,7 +49,7 @@ class TurnTest {
 
     @ParameterizedTest
     @CsvSource({"remove a for 1h", "promote c for 1h", "update e 10.0.0.9 for 1h"})
-    void onlyTheVeryChangeCountsThatIsOverdue(String other) {
+    void takesOverOnlyTheOverdueChange(String other) {
         assertDecides("leave to b: remove e", scene("a").overdue(other));
     }
 
@@ -76,7 +76,7 @@ class TurnTest {
     }
 
     @Test
-    void whereTheGroupDoesNotHoldTheLeadersNodeTheNextActsAtOnce() {
+    void theNextNodeActsAtOnceIfTheLeaderIsOutsideTheGroup() {
         assertDecides(
                 "remove c",
                 Scene.of("b")
@@ -95,7 +95,7 @@ class TurnTest {
     }
 
     @Test
-    void whereNobodyElseIsHealthyTheChangeIsWaitedFor() {
+    void waitsIfNoOtherVoterIsHealthy() {
         assertDecides(
                 "wait for others",
                 Scene.of("a")

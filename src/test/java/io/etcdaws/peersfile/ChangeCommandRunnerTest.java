@@ -34,7 +34,7 @@ class ChangeCommandRunnerTest {
     }
 
     @Test
-    void runsTheCommandAndTellsWhatCameOfIt() {
+    void runsTheCommandAndReportsItsResult() {
         runner("exit 4").tell(new Run(asker.ref()));
         assertEquals(4, assertInstanceOf(Ran.class, asker.receiveMessage()).exitCode());
     }

@@ -27,14 +27,14 @@ class ChangeExecutionTest {
     Path folder;
 
     @Test
-    void tellsTheExitCodeAndBothOutputs() {
+    void reportsTheExitCodeAndBothOutputs() {
         Ran ran = assertInstanceOf(Ran.class, run(LONG, "echo out; echo err >&2; exit 3"));
         assertEquals(3, ran.exitCode());
         assertEquals("out\nerr", ran.output());
     }
 
     @Test
-    void tellsTheCommandWhereTheFileIsAndGivesItNothingToRead() {
+    void passesThePathAndAnEmptyInput() {
         Ran ran = assertInstanceOf(Ran.class, run(LONG, "cat; echo $ETCD_AWS_PEERS_FILE_PATH $HOME"));
         assertEquals(folder.resolve("etcd-peers") + " " + System.getenv("HOME"), ran.output());
     }
@@ -64,7 +64,7 @@ class ChangeExecutionTest {
     }
 
     @Test
-    void endsWhatNeverStopsWriting() {
+    void killsACommandWithEndlessOutput() {
         assertInstanceOf(TimedOut.class, run(SHORT, "while :; do echo more; done"));
     }
 
@@ -118,7 +118,7 @@ class ChangeExecutionTest {
     }
 
     @Test
-    void whatWasEndedBeforeItBeganNeverRuns() {
+    void aCancelledCommandNeverStarts() {
         ChangeExecution execution = execution(LONG, List.of("touch", pidFile().toString()));
         execution.end();
         assertInstanceOf(CouldNotStart.class, execution.run());

@@ -116,7 +116,7 @@ final class EtcdDataTest {
     }
 
     @Test
-    void isEmptyOnlyWhereTheOperatorNamedIt() {
+    void isEmptyOnlyIfTheOperatorNamedIt() {
         Path missing = directory.resolve("missing");
 
         assertEquals(DataDirectory.EMPTY, found(directory, true));
@@ -133,26 +133,26 @@ final class EtcdDataTest {
     }
 
     @Test
-    void isUnknownWhereADirectoryInItIsTheDataDirectory() throws IOException {
+    void isUnknownIfADirectoryInItIsTheDataDirectory() throws IOException {
         Files.createDirectories(directory.resolve("default/member/wal"));
 
         assertUnknownWithWarning(directory, directory.resolve("default").toString());
     }
 
     @Test
-    void isUnknownWhereItIsALinkToADiskThatIsNotMounted() throws IOException {
+    void isUnknownIfItIsALinkToADiskThatIsNotMounted() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("etcd"), directory.resolve("not-mounted"));
 
         assertUnknownWithWarning(link, "mounted");
     }
 
     @Test
-    void isUnknownWhereItIsAFile() throws IOException {
+    void isUnknownIfItIsAFile() throws IOException {
         assertUnknownWithWarning(Files.createFile(directory.resolve("file")), "is not a directory");
     }
 
     @Test
-    void isUnknownWhereItMayNotBeRead() throws IOException, InterruptedException {
+    void isUnknownIfItMayNotBeRead() throws IOException, InterruptedException {
         Path closed = Files.createDirectory(directory.resolve("closed"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
 

@@ -79,7 +79,7 @@ final class FilesystemPeersFileTest {
     }
 
     @Test
-    void replacesOtherContentBesideReadersOfTheOld() throws IOException {
+    void replacesTheFileWhileItIsBeingRead() throws IOException {
         Files.writeString(path, "ETCD_NAME=i-00000000\n");
         Object inode = Files.getAttribute(path, "unix:ino");
 
@@ -153,7 +153,7 @@ final class FilesystemPeersFileTest {
     }
 
     @Test
-    void findsWhatAWriteWouldFailOf() throws IOException {
+    void predictsWhyAWriteWouldFail() throws IOException {
         Path taken = Files.createDirectory(directory.resolve("taken"));
 
         for (Path hopeless : List.of(taken, directory.resolve("no/such/etcd-peers"), Path.of("/proc/etcd-peers"))) {
@@ -178,7 +178,7 @@ final class FilesystemPeersFileTest {
     }
 
     @Test
-    void refusesLinksInACircle() throws IOException {
+    void refusesASymlinkLoop() throws IOException {
         Files.createSymbolicLink(path, path);
 
         assertFailure(path, "circular");
@@ -192,7 +192,7 @@ final class FilesystemPeersFileTest {
     }
 
     @Test
-    void namesTheFileTheCauseAndWhatToDoWhereTheKernelRefuses() {
+    void namesTheFileTheCauseAndWhatToDoIfTheKernelRefuses() {
         // Not even root can create files in /proc.
         String message = assertFailure(Path.of("/proc/etcd-peers"), "cannot write the peers file /proc/etcd-peers: ");
 

@@ -111,7 +111,7 @@ final class PeersFileContentTest {
     }
 
     @Test
-    void listensEverywhereWhereTheOwnHostIsANameSinceEtcdBindsToAddressesOnly() {
+    void listensEverywhereIfTheOwnHostIsANameSinceEtcdBindsToAddressesOnly() {
         InitialCluster named =
                 new InitialCluster(State.NEW, "a", List.of(new Entry("a", "https://a.example.org:2380")), "", false);
 
@@ -207,7 +207,7 @@ final class PeersFileContentTest {
                 "http://10.0.0.2:2380,http://x:1",
                 "http://a b:1"
             })
-    void refusesPeerUrlsThatAreNone(String url) {
+    void refusesInvalidPeerUrls(String url) {
         InitialCluster cluster = withOther("other", url);
 
         assertThrows(InexpressibleException.class, () -> PeersFileContent.of(cluster, settings(PeersFileFormat.JSON)));

@@ -34,7 +34,7 @@ final class PeersFileWriterTest {
     }
 
     @Test
-    void tellsWhatCameOfEachWrite() {
+    void reportsTheResultOfEachWrite() {
         file.results.addAll(List.of(
                 new PeersFileWriter.Written(PATH),
                 new PeersFileWriter.Unchanged(PATH),
@@ -54,7 +54,7 @@ final class PeersFileWriterTest {
     }
 
     @Test
-    void tellsWhetherTheFileCouldBeWrittenWithoutWriting() {
+    void reportsWhetherTheFileCouldBeWrittenWithoutWriting() {
         ActorRef<PeersFileWriter.Command> writer = writer();
 
         writer.tell(new PeersFileWriter.Check(probe.ref()));

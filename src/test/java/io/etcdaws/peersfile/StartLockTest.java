@@ -43,7 +43,7 @@ final class StartLockTest {
 
     /** The packaged units can write only to the directory that the link leads to. */
     @Test
-    void liesBesideTheFileThatALinkLeadsTo() throws Exception {
+    void isCreatedBesideTheTargetOfASymlink() throws Exception {
         Path link = Files.createDirectory(directory.resolve("read-only")).resolve("etcd-peers");
         Files.createSymbolicLink(link, directory.resolve("etcd-peers"));
 

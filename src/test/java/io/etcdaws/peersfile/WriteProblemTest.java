@@ -14,7 +14,7 @@ final class WriteProblemTest {
     private static final Path PATH = Path.of("/etc/sysconfig/etcd-peers");
 
     @Test
-    void tellsToMountTheDirectoryWhereTheFileIsAMountPoint() {
+    void suggestsMountingTheDirectoryIfTheFileIsAMountPoint() {
         assertEquals(
                 "cannot write the peers file /etc/sysconfig/etcd-peers: Device or resource busy; the file is a mount"
                         + " point and cannot be replaced. Mount its directory into the container instead",

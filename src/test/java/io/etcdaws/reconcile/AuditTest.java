@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class AuditTest {
     @Test
-    void isOneLineWithAllThatIsToBeKnown() {
+    void isOneCompleteLine() {
         ClusterView view = new ClusterView(
                 new ClusterId(0xc1), List.of(Samples.A, Samples.B, Samples.C), Optional.empty(), Map.of(), Set.of());
         Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));

@@ -64,7 +64,7 @@ class NarratorTest {
     }
 
     @Test
-    void aDecisionThatIsMadeAgainIsToldFromTimeToTime() {
+    void aDecisionThatIsMadeAgainIsReportedFromTimeToTime() {
         decided(new KeepPeersFile(REASON), 0);
         decided(new KeepPeersFile(REASON), 9);
         assertTold(KEPT);
@@ -95,7 +95,7 @@ class NarratorTest {
     }
 
     @Test
-    void anotherDecisionIsToldAtOnce() {
+    void anotherDecisionIsReportedAtOnce() {
         decided(new KeepPeersFile(REASON), 0);
         decided(waitFor("more"), 1);
         decided(new KeepPeersFile(REASON), 2);
@@ -103,7 +103,7 @@ class NarratorTest {
     }
 
     @Test
-    void anObstacleIsToldBesideTheDecisionThatItStandsInTheWayOf() {
+    void logsWhatBlocksADecision() {
         for (int second = 0; second < 10; second++) {
             decided(new KeepPeersFile(REASON), second);
             narrator.blocked("somebody else is at it", T0.plusSeconds(second));
@@ -115,7 +115,7 @@ class NarratorTest {
     }
 
     @Test
-    void tellsTheWayOutOfAWaitThatHasNoEnd() {
+    void logsTheFixForAnEndlessWait() {
         narrator.decided(new Wait("quorum", Until.SAFE, "bring back the others", REASON), T0, Optional.empty());
         assertTrue(
                 told.list.get(0).getFormattedMessage().endsWith(". To fix: bring back the others"),

@@ -61,7 +61,7 @@ class ObservationDraftTest {
     }
 
     @Test
-    void asksThisNodeAndEveryInstanceThatIsNotOver() {
+    void asksThisNodeAndEveryInstanceThatIsNotTerminated() {
         Group group = group(
                 instance(1),
                 instance("i-0000000b", "10.0.0.2", "Terminating:Wait", InstanceState.RUNNING),
@@ -137,7 +137,7 @@ class ObservationDraftTest {
     }
 
     @Test
-    void aClusterElsewhereIsNoneOfTheGroups() {
+    void aClusterElsewhereDoesNotBelongToTheGroup() {
         draft.scanned(GROUP, T0);
         draft.probed(address(3), serving(1, A));
         assertEquals(Optional.empty(), clusterSeen(draft));
@@ -171,7 +171,7 @@ class ObservationDraftTest {
     }
 
     @Test
-    void aMemberCalledByAnAliasOfAnInstanceIsThatInstances() {
+    void matchesAMemberByAnAliasOfItsInstance() {
         draft.scanned(GROUP, T0);
         draft.probed(address(1), serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
         assertTrue(draft.lookUpsNeeded(T0).isEmpty());

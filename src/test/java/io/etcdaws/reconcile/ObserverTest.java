@@ -57,7 +57,7 @@ class ObserverTest {
     private DataDirectory data = DataDirectory.EMPTY;
 
     @Test
-    void readsTheDataDirectoryAfterThePeersHaveTold() {
+    void readsTheDataDirectoryAfterThePeersHaveAnswered() {
         etcd.answer(1, new NotServing());
         spawn();
         data = DataDirectory.UNIDENTIFIED;
@@ -99,7 +99,7 @@ class ObserverTest {
     }
 
     @Test
-    void asksForTheGroupFirstAndAsCloselyAsItIsTold() {
+    void scansTheGroupFirstWithTheRequestedDepth() {
         spawn();
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(SELF, scan.node());
@@ -190,7 +190,7 @@ class ObserverTest {
     }
 
     @Test
-    void aFailedScanIsToldOnceAndEndsTheRound() {
+    void aFailedScanIsReportedOnceAndEndsTheRound() {
         ActorRef<Observer.Command> observer = spawn();
         AwsFailure failure = AwsFailures.of(Kind.DENIED, "not allowed");
         aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.ScanFailed(failure));
@@ -201,7 +201,7 @@ class ObserverTest {
     }
 
     @Test
-    void aFailedLookUpIsToldOnceAndEndsTheRound() {
+    void aFailedLookUpIsReportedOnceAndEndsTheRound() {
         ActorRef<Observer.Command> observer = spawn();
         etcd.answer(1, serving(1, A, B, C));
         etcd.answer(2, serving(2, A, B, C));
@@ -215,7 +215,7 @@ class ObserverTest {
     }
 
     @Test
-    void aProbeThatBreaksIsNoAbsence() {
+    void aFailedProbeDoesNotProveAbsence() {
         etcd.breaks = true;
         ActorRef<Observer.Command> observer = spawn();
         scanned(TWO);

@@ -40,14 +40,14 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
-    void startsWhereAwsRefusesToAnswer() {
+    void startsIfAwsRefusesToAnswer() {
         start();
         scanFails(Kind.UNREACHABLE);
         assertDone();
     }
 
     @Test
-    void startsAfterThreeSecondsWhereNobodyAnswers() {
+    void startsAfterThreeSecondsIfNobodyAnswers() {
         files.machine = Optional.of(SELF.id());
         spawn(Mode.ONCE);
         pass(Duration.ofSeconds(3));
@@ -94,7 +94,7 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
-    void looksAroundIfTheMarkSaysThatItsClusterWasReplaced() {
+    void asksThePeersIfTheMarkSaysThatItsClusterWasReplaced() {
         start();
         scanned(marked("c2 replaces c1"), Depth.BRIEF);
         identified();
@@ -103,7 +103,7 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
-    void looksAroundIfEtcdEndedSoonAfterItsLastStartAndStartsAllTheSameWithoutAws() {
+    void asksThePeersAfterAnEarlyExitButStillStartsWithoutAws() {
         files.etcdEndedEarly = true;
         start();
         scanned(marked("c1"), Depth.BRIEF);

@@ -70,7 +70,7 @@ class PacingTest {
     }
 
     @Test
-    void aRoundThatGoesWellForgivesTheFailuresBefore() {
+    void aSuccessfulRoundResetsTheBackoff() {
         pacing.afterFailure();
         pacing.afterFailure();
         pacing.regular();

@@ -104,7 +104,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void looksOverWhatWasConvergedAndLooksClosely() {
+    void usesLightScansOnlyWhileConverged() {
         converged();
         pass(INTERVAL);
         scanned(THREE_MARKED, Depth.LIGHT);
@@ -139,7 +139,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aRoundThatFailsIsToldAndTheNextStartsFromScratch() {
+    void aRoundThatFailsIsReportedAndTheNextStartsFromScratch() {
         converged();
         pass(INTERVAL);
         scanFails(Kind.THROTTLED);
@@ -155,7 +155,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aMissingGroupIsNoEnd() {
+    void keepsRunningIfTheGroupIsMissing() {
         start(Mode.PERIODIC);
         scanFails(Kind.NOT_IN_GROUP);
         pass(CONFIRM_AFTER.multipliedBy(2));
@@ -244,7 +244,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aNoticeThatComesWhileItLooksAroundCountsAtOnce() {
+    void aNoticeDuringAnObservationCountsAtOnce() {
         converged();
         pass(INTERVAL);
         isInterrupted();
@@ -259,7 +259,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aSpotInstanceThatEc2TakesLeavesThoughAwsDoesNotAnswer() {
+    void anInterruptedSpotInstanceLeavesWithoutAws() {
         converged();
         isInterrupted();
         pass(Duration.ZERO);
@@ -268,7 +268,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aSpotInstanceThatEc2TakesStaysWhereTheClusterCannotSpareItThoughAwsDoesNotAnswer() {
+    void anInterruptedSpotInstanceWithoutAwsStaysIfQuorumNeedsIt() {
         converged();
         isInterrupted();
         etcd.answer(2, new NotServing());
@@ -298,7 +298,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void whoseGroupEndsItWaitsUntilAwsAnswers() {
+    void aTerminatingNodeWaitsUntilAwsAnswers() {
         converged();
         isToEnd();
         pass(Duration.ZERO);
@@ -308,7 +308,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void whoDoesNotKnowItsGroupYetWaitsUntilAwsAnswers() {
+    void aNodeThatDoesNotKnowItsGroupWaitsUntilAwsAnswers() {
         allServe();
         start(Mode.PERIODIC);
         isInterrupted();
@@ -318,7 +318,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void whoHasJustStartedAndIsToEndDoesNotJoin() {
+    void aNewNodeThatIsTerminatingDoesNotJoin() {
         etcd.answer(1, new NotServing());
         etcd.answer(2, serving(2, C, B));
         etcd.answer(3, serving(3, C, B));
@@ -341,7 +341,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void metadataThatComeAndGoAndSayTheSameAreNoReasonToLook() {
+    void anUnchangedNoticeStartsNoRound() {
         converged();
         for (int i = 0; i < 3; i++) {
             Objects.requireNonNull(notices).tell(new NoticeWatcher.NoticesUnknown("no answer"));
@@ -441,7 +441,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aGroupThatLosesTwoAtOnceIsLookedUpAndNotBelieved() {
+    void aGroupThatLosesTwoAtOnceIsLookedUpAndNotTrusted() {
         converged();
         scannedLater(marked(ALONE));
         LookUp lookUp = aws.expectMessageClass(LookUp.class);

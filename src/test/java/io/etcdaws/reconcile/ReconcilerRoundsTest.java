@@ -49,7 +49,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     }
 
     @Test
-    void decidesAfreshAfterPausesThatGrow() {
+    void decidesAgainAfterPausesThatGrow() {
         Group group = halfAGroup();
         start(group);
         for (Duration pause : PAUSES) {
@@ -106,7 +106,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     @ParameterizedTest
     @MethodSource("undone")
-    void decidesAfreshAfterAPauseWhenAChangeWasNotMade(ChangeOutcome outcome) {
+    void decidesAgainAfterAPauseWhenAChangeWasNotMade(ChangeOutcome outcome) {
         Group group = asJoiner();
         start(group);
         for (int round = 0; round <= REFUSALS; round++) {
@@ -118,7 +118,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     }
 
     @Test
-    void aChangeThatWasMadeForgivesTheRefusalsBefore() {
+    void aSuccessfulChangeResetsTheRefusalCount() {
         Group group = asJoiner();
         start(group);
         for (int refusal = 1; refusal < REFUSALS; refusal++) {
@@ -138,14 +138,14 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     }
 
     @Test
-    void aRefusalForGoodEndsTheRunAtOnce() {
+    void aPermanentRefusalEndsTheRunAtOnce() {
         start(asJoiner());
         changeEnds(refused(true));
         ended(ExitCode.ETCD_REFUSED, "unhealthy cluster");
     }
 
     @Test
-    void whatEtcdRefusedIsToldWhenTheTimeIsUp() {
+    void aTimeoutReportsEtcdsRefusal() {
         start(asJoiner());
         rests(TIMEOUT.minusSeconds(1));
         changeEnds(refused(false));

@@ -54,7 +54,7 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void isDoneIfTheFileIsRightAlready() {
+    void isDoneIfTheFileIsUpToDate() {
         start(asMember());
         told(State.NEW).replyTo().tell(new PeersFileWriter.Unchanged(PATH));
         ended(ExitCode.DONE, PATH + " is up to date");
@@ -270,7 +270,7 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aPlanWaitsForWhatTimeAloneBrings() {
+    void aPlanWaitsIfOnlyTimeMustPass() {
         Group group = alone();
         start(Mode.PLAN, group);
         assertEquals(List.of(), outcomes);
@@ -287,7 +287,7 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aPlanThatTimesOutTellsWhatItCameTo() {
+    void aPlanThatTimesOutShowsItsLastDecision() {
         start(Mode.PLAN, alone());
         pass(TIMEOUT);
         ended(ExitCode.DONE, "planned: wait for the group to stay unchanged");
@@ -315,7 +315,7 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void aChangeIsNotMadeWhereTheFileCouldNotBeWrittenAfterwards() {
+    void aChangeIsNotMadeIfTheFileCouldNotBeWrittenAfterwards() {
         start(asJoiner());
         writer.expectMessageClass(PeersFileWriter.Check.class)
                 .replyTo()

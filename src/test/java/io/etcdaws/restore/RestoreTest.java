@@ -193,7 +193,7 @@ class RestoreTest {
     }
 
     @Test
-    void aRestoreThatIsBrokenOffAtAnyStepIsFinishedByTheNext() throws Exception {
+    void aRestoreThatIsInterruptedAtAnyStepIsFinishedByTheNext() throws Exception {
         boolean brokenOff = true;
         for (int call = 1; brokenOff; call++) {
             anOldMemberWhoseClusterHasLostItsQuorum();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandParserTest {
     @ParameterizedTest
     @EnumSource
-    void readsEachDeedAndExplainsIt(Deed deed) throws Misuse {
+    void parsesAndExplainsEachAction(Deed deed) throws Misuse {
         String verb = deed.name().toLowerCase(Locale.ROOT);
         assertEquals(Optional.of(new OnNode(deed, "leader")), CommandParser.parse("  " + verb + "   leader "));
         assertTrue(CommandParser.help().stream().anyMatch(line -> line.startsWith(verb + " NODE")));
@@ -57,7 +57,7 @@ class CommandParserTest {
                 "capacity many | 'many' is not a number from 0 to 9",
                 "wait converged soon | a limit must be like 60s or 2m"
             })
-    void saysWhatMakesNoSense(String line, String message) {
+    void explainsInvalidCommands(String line, String message) {
         assertEquals(
                 message,
                 assertThrows(Misuse.class, () -> CommandParser.parse(line)).getMessage());
@@ -79,7 +79,7 @@ class CommandParserTest {
     }
 
     @Test
-    void tellsStoriesInScripts() throws Misuse {
+    void acceptsStoriesInScripts() throws Misuse {
         List<Command> commands = new ArrayList<>(Story.POWER.commands());
         commands.add(new Command.Show());
         assertEquals(commands, CommandParser.script(List.of("story power", "show")));

@@ -25,7 +25,7 @@ class EtcdBinaryTest {
     }
 
     @Test
-    void findsItOnThePathOrWhereItIsNamed() throws Exception {
+    void findsItOnThePathOrAtTheGivenLocation() throws Exception {
         Path etcd = etcdThatSays("etcd Version: 3.5.16");
         EtcdBinary expected = new EtcdBinary(etcd, "3.5.16");
         assertEquals(expected, EtcdBinary.find(Optional.empty(), "/nowhere:" + bin));

@@ -21,7 +21,7 @@ class KeyboardTest {
     private final Keyboard keyboard = new Keyboard(new Reporter(terminal, new Journal()));
 
     @Test
-    void takesWhatIsTypedAndTheEndOfATerminalForTheWishToQuit() {
+    void readsCommandsAndQuitsAtTheEndOfInput() {
         InputStream input = new ByteArrayInputStream("explode\nadd\n".getBytes(StandardCharsets.UTF_8));
         keyboard.listen(input);
         await().until(this::next, Optional.of(new Command.Add())::equals);

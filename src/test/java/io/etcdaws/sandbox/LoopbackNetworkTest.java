@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LoopbackNetworkTest {
     @Test
-    void isOnlyOnesUntilItIsGivenBack() throws Misuse {
+    void isExclusiveUntilItIsReleased() throws Misuse {
         LoopbackNetwork first = LoopbackNetwork.take();
         LoopbackNetwork second = LoopbackNetwork.take();
         first.release();

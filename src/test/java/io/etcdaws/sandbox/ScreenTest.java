@@ -67,7 +67,7 @@ class ScreenTest {
 
     @ParameterizedTest
     @CsvSource({"7, 13, 60", "7, 22, 80", "5, 22, 80", "3, 22, 80", "9, 10, 40", "3, 3, 20"})
-    void givesTheNodesAndTheLastNewsTheRoomThereIs(int nodes, int rows, int columns) {
+    void fitsNodesAndRecentEventsOnTheScreen(int nodes, int rows, int columns) {
         Sight sight = Sights.of(IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> Sights.node(number, number == 1))
                 .toArray(NodeSight[]::new));
@@ -80,14 +80,14 @@ class ScreenTest {
     }
 
     @Test
-    void wrapsBetweenWordsWhereItCan() {
+    void wrapsBetweenWordsIfItCan() {
         assertEquals(
                 List.of("short", "one two", "three", "0123456789", "abc"),
                 Screen.wrapped(List.of("short", "one two three", "0123456789abc"), 10));
     }
 
     @Test
-    void showsDecisionsInANarrowTerminalAndReasonsWhereThereIsRoom() {
+    void showsDecisionsInANarrowTerminalAndReasonsIfThereIsRoom() {
         NodeSight waiting = Sights.node(2, EtcdState.RUNS, false, "wait for node 3", "it is dead");
         Sight sight = Sights.of(Sights.node(1, true), waiting, Sights.node(3, false));
         List<String> roomy = Screen.full(sight, List.of(), 17, 80);

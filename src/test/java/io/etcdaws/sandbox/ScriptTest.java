@@ -16,7 +16,7 @@ class ScriptTest {
     private static final Sight NOT_YET = Sight.nothing("sandbox");
 
     @Test
-    void goesOnWhenTheClusterIsConvergedAndEndsAfterTheLastCommand() throws Failed {
+    void continuesWhenTheClusterIsConvergedAndEndsAfterTheLastCommand() throws Failed {
         Script script = new Script(List.of(new Await(3, Duration.ofSeconds(60)), new Command.Add()));
         assertEquals(Optional.empty(), script.next(Sights.converged(), at(0)), "seen before the wait began");
         assertEquals(Optional.empty(), script.next(NOT_YET, at(59)));
@@ -33,7 +33,7 @@ class ScriptTest {
     }
 
     @Test
-    void endsWhereACommandCannotBeCarriedOut() {
+    void endsIfACommandCannotBeCarriedOut() {
         Script script = new Script(List.of());
         Failed failure = assertThrows(Failed.class, () -> script.failed("there is no node '9' in the group"));
         assertEquals("there is no node '9' in the group; the script stops", failure.getMessage());

@@ -25,7 +25,7 @@ class TerminalTest {
     private final Terminal live = new Terminal(out, true, true, () -> Optional.of(size));
 
     @Test
-    void knowsThatNobodySeesItAnyMore() {
+    void detectsClosedOutput() {
         OutputStream closed = new OutputStream() {
             @Override
             public void write(int octet) throws IOException {
@@ -91,7 +91,7 @@ class TerminalTest {
     }
 
     @Test
-    void printsLinesWhereNothingCanBeDrawn() {
+    void printsLinesIfNothingCanBeDrawn() {
         Terminal file = new Terminal(out, false, true, Optional::empty);
         file.tell(Instant.EPOCH, "node 1 is launched");
         file.remark("that is for scripts");

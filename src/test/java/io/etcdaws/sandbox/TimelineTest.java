@@ -16,13 +16,13 @@ class TimelineTest {
     }
 
     @Test
-    void saysNothingWhereNothingIsNew() {
+    void saysNothingIfNothingIsNew() {
         follow(Sights.converged());
         assertEquals(List.of(), follow(Sights.converged()));
     }
 
     @Test
-    void tellsADecisionOnce() {
+    void reportsADecisionOnce() {
         follow(Sights.converged());
         NodeSight waiting = Sights.node(2, EtcdState.RUNS, false, "wait for node 3 (2 s so far)", "it is dead");
         Sight sight = Sights.of(Sights.node(1, true), waiting, Sights.node(3, false));
@@ -32,7 +32,7 @@ class TimelineTest {
     }
 
     @Test
-    void tellsWhoLeadsAndWhoseEtcdIsDown() {
+    void reportsWhoLeadsAndWhoseEtcdIsDown() {
         follow(Sights.converged());
         NodeSight down = Sights.node(1, EtcdState.DOWN, false, "no change needed", "every member is a healthy voter");
         assertEquals(
@@ -44,7 +44,7 @@ class TimelineTest {
     }
 
     @Test
-    void tellsWhenQuorumIsLostAndBack() {
+    void reportsWhenQuorumIsLostAndBack() {
         follow(Sights.converged());
         assertTrue(follow(Sights.of(Sights.node(1, true), down(2), down(3)))
                 .contains("the cluster has lost its quorum: etcd serves on 1 of 3 voters, and 2 are a quorum"));
@@ -52,7 +52,7 @@ class TimelineTest {
     }
 
     @Test
-    void tellsWhenQuorumCannotComeBack() {
+    void reportsWhenQuorumCannotComeBack() {
         follow(Sights.converged());
         List<MemberSight> gone =
                 List.of(down(2).member().orElseThrow(), down(3).member().orElseThrow());
@@ -63,7 +63,7 @@ class TimelineTest {
     }
 
     @Test
-    void takesAClusterThatFormsForNoneThatLostItsQuorum() {
+    void doesNotReportLostQuorumWhileAClusterForms() {
         List<String> news = follow(Sights.of(Sights.node(1, true), down(2), down(3)));
         assertTrue(news.stream().noneMatch(line -> line.contains("quorum")), news::toString);
     }
@@ -73,7 +73,7 @@ class TimelineTest {
     }
 
     @Test
-    void tellsLaunchesAndDepartures() {
+    void reportsLaunchesAndDepartures() {
         follow(Sights.converged());
         NodeSight fresh = Sights.silent(4, "Pending", Optional.empty());
         Sight sight = Sights.of(Sights.node(1, true), Sights.node(2, false), fresh);
@@ -86,7 +86,7 @@ class TimelineTest {
     }
 
     @Test
-    void takesSilenceForNoNewsOfTheMembers() {
+    void reportsNoMemberChangesWhileNodesAreSilent() {
         follow(Sights.converged());
         NodeSight mute = Sights.silent(1, "InService", Optional.of(EtcdState.RUNS));
         Sight sight = new Sight("sandbox", 3, false, List.of(mute), List.of());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class WatcherTest {
     @Test
-    void knowsARoundAgainWhoseTimesHaveMovedAndLeavesOutThoseThatOnlyWaited() {
+    void skipsRepeatedRoundsAndRoundsThatOnlyWaited() {
         List<PastRound> first = rounds("2026-01-01T00:00:00.000001Z");
         assertEquals(
                 List.of(

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 /** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. */
 final class ExplorationTest {
     @Test
-    void threeNodesFormOneClusterInWhateverOrder() {
+    void threeNodesFormOneClusterInAnyOrder() {
         assertTrue(Exploration.ofForming(2).states() > 10_000);
     }
 
     @Test
-    void aMemberThatEndsIsReplacedInWhateverOrder() {
+    void aMemberThatEndsIsReplacedInAnyOrder() {
         assertTrue(Exploration.ofReplacing(2).states() > 10_000);
     }
 }

@@ -81,7 +81,7 @@ class SnapshotKeeperTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-36, 24 * 400})
-    void goesByTheStoresClock(long hoursAhead) throws IOException {
+    void usesTheStoresClock(long hoursAhead) throws IOException {
         clockAhead = Duration.ofHours(hoursAhead);
         savesOneSnapshotInEachInterval();
     }
@@ -108,7 +108,7 @@ class SnapshotKeeperTest {
     }
 
     @Test
-    void triesAgainAfterATenthOfTheIntervalAndTellsWhy() throws IOException {
+    void triesAgainAfterATenthOfTheIntervalAndReportsWhy() throws IOException {
         etcdAnswers = false;
         round();
         round();

@@ -52,7 +52,7 @@ class EmulatedAwsTest {
     }
 
     @Test
-    void retiresAnInstanceThatItsMetadataTell() throws Exception {
+    void announcesATerminationInTheMetadata() throws Exception {
         complete("etcd-aws-launch", "i-00000001");
         CloudInstance instance = cloud.instances().get(0);
         String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
@@ -71,7 +71,7 @@ class EmulatedAwsTest {
     }
 
     @Test
-    void wantsATokenForMetadata() throws Exception {
+    void requiresATokenForMetadata() throws Exception {
         String metadata = aws.serveMetadata(cloud.instances().get(1))
                 .toCompletableFuture()
                 .join();
