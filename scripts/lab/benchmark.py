@@ -444,7 +444,7 @@ def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
             etcd.send_signal(signal.SIGSTOP)
         with open(lab.work / "once.log", "wb") as log:
             run = subprocess.Popen([LAUNCHER, "--once"], env=lab.environment(instances[0], javas()[1]), stdout=log, stderr=log)
-        time.sleep(8)
+        time.sleep(8)  # lets the pauses between rounds reach their maximum
         if peers_file.exists():
             sys.exit("it did not wait for a quorum")
         for etcd in etcds[1:]:

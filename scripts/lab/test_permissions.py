@@ -179,7 +179,7 @@ class PermissionsTest(unittest.TestCase):
             # The last member cannot leave: the hook is held.
             self.aws.ask(f"retire {self.instance['id']}")
             wait_until(lambda: "autoscaling:RecordLifecycleActionHeartbeat" in self.called, log)
-            self.assertIn("AWS allows what was tried", self.run_program("doctor")[1])
+            self.assertIn("AWS allowed all tested calls", self.run_program("doctor")[1])
             self.assertEqual(actions_of(policy("member")), self.called)
             self.assertNotIn("not authorized", log.read_text())
 

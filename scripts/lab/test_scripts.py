@@ -154,7 +154,7 @@ class SetupTest(unittest.TestCase):
                 checksum = hashlib.sha256(release.read_bytes()).hexdigest()
                 commands = f"work=$(mktemp -d -p {directory}) etcd={release} etcd_sha256={checksum} PATH={directory}:$PATH\nfetch_etcd"
                 said = self.call(f"processor_of() {{ if [[ $1 == /bin/sh ]]; then echo ' 3e 00'; else od -An -tx1 -j18 -N2 $1; fi; }}\n{commands}", code=code)
-                self.assertEqual(code == 1, "is for another processor" in said)
+                self.assertEqual(code == 1, "does not match this machine's architecture" in said)
             self.assertIn("nothing of it was installed", self.call(commands.replace(checksum, SUM), code=1))
         main = (SCRIPTS / "setup").read_text().split("\nmain() {")[1]
         self.assertRegex(main, r"(?s)\n    fetch_etcd\n.*mount_data")
@@ -180,7 +180,7 @@ class SetupTest(unittest.TestCase):
         self.assertIn("https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_arm64/amazon-ssm-agent.deb", said)
         self.assertRegex(said, "apt-get .* install /.*/amazon-ssm-agent.deb")
         said = self.install_agent("return 22")
-        self.assertIn("nobody can enter this node with Session Manager", said)
+        self.assertIn("you cannot connect to this node with Session Manager", said)
         self.assertIn("goes on", said)
 
     def tell_stack(self, error: str, code: int) -> str:

@@ -1,11 +1,11 @@
 package io.etcdaws;
 
-import io.etcdaws.reconcile.SteadyClock;
+import io.etcdaws.reconcile.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 
 /** A clock that only moves when the test advances it. */
-public final class HandClock implements SteadyClock {
+public final class HandClock implements MonotonicClock {
     private volatile Instant now = Samples.T0;
     private volatile Duration set = Duration.ZERO;
 
@@ -15,7 +15,7 @@ public final class HandClock implements SteadyClock {
     }
 
     @Override
-    public Instant told(Instant moment) {
+    public Instant toWallClock(Instant moment) {
         return moment.plus(set);
     }
 

@@ -44,20 +44,34 @@ public final class Samples {
     private Samples() {}
 
     public static Policy policy(Role role, boolean periodic) {
-        return new Policy(
+        return policy(
                 role,
                 JoinAs.AUTO,
-                Duration.ofSeconds(5),
                 Duration.ofMinutes(1),
-                Duration.ofSeconds(10),
-                "http",
-                2380,
                 Optional.empty(),
-                "etcd-cluster",
                 periodic
                         ? Optional.of(new Policy.Periodic(
                                 Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(90)))
                         : Optional.empty());
+    }
+
+    public static Policy policy(
+            Role role,
+            JoinAs joinAs,
+            Duration removeAfter,
+            Optional<String> givenUp,
+            Optional<Policy.Periodic> periodic) {
+        return new Policy(
+                role,
+                joinAs,
+                Duration.ofSeconds(5),
+                removeAfter,
+                Duration.ofSeconds(10),
+                "http",
+                2380,
+                givenUp,
+                "etcd-cluster",
+                periodic);
     }
 
     public static Address address(int last) {

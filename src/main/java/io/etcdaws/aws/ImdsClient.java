@@ -279,7 +279,7 @@ public final class ImdsClient implements InstanceMetadata {
             return "it does not support tokens (IMDSv2). Check AWS_EC2_METADATA_SERVICE_ENDPOINT, or allow IMDSv1";
         }
         if (status == 401) {
-            return "it rejected the token (IMDSv2). Check for a metadata proxy between";
+            return "it rejected the token (IMDSv2). Check for a metadata proxy";
         }
         if (status == 403) {
             return "it is disabled for this instance, or blocked on it (aws ec2 modify-instance-metadata-options"
@@ -305,8 +305,7 @@ public final class ImdsClient implements InstanceMetadata {
         return new MetadataFailure(
                 "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
                         + ". In a container, use the host's network or allow a second hop (aws ec2"
-                        + " modify-instance-metadata-options --http-put-response-hop-limit 2); elsewhere than"
-                        + " on EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                        + " modify-instance-metadata-options --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT",
                 true,
                 reason);
     }

@@ -21,13 +21,12 @@ import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.PeersFileWriter;
+import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
 import io.etcdaws.reconcile.Outcome;
-import io.etcdaws.reconcile.ReconcileSettings;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.SteadyClock;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.SnapshotKeeper;
@@ -57,15 +56,6 @@ final class Assembly {
     /** A command looks once, with new connections. On a busy machine, they take seconds. */
     private static final int PATIENCE_OF_COMMANDS = 4;
 
-    private static final Duration POLL_DELAY = Duration.ofMillis(100);
-
-    private static final Duration POLL_DELAY_MAX = Duration.ofMillis(500);
-
-    /** etcd refuses changes for about 5 s after a member has started. */
-    private static final Duration REFUSAL_DELAY = Duration.ofSeconds(2);
-
-    private static final Duration REFUSAL_DELAY_MAX = Duration.ofSeconds(10);
-
     /** Spreads the rounds of the nodes. */
     private static final double JITTER = 0.1;
 
@@ -73,7 +63,7 @@ final class Assembly {
 
     private final Settings settings;
     private final Mode mode;
-    private final SteadyClock clock;
+    private final MonotonicClock clock;
     private final Listeners listeners;
 
     /**
@@ -95,7 +85,7 @@ final class Assembly {
         }
     }
 
-    Assembly(Settings settings, Mode mode, SteadyClock clock, Listeners listeners) {
+    Assembly(Settings settings, Mode mode, MonotonicClock clock, Listeners listeners) {
         this.settings = settings;
         this.mode = mode;
         this.clock = clock;
@@ -105,7 +95,11 @@ final class Assembly {
     Behavior<Reconciler.Command> reconciler(CompletableFuture<Outcome> result) {
         return Behaviors.setup(context -> {
             try {
-                return Reconciler.create(services(context, result), settings.policy(), reconcileSettings(), result);
+                return Reconciler.create(
+                        services(context, result),
+                        settings.policy(),
+                        settings.reconcile().withMode(mode),
+                        result);
             } catch (RuntimeException e) {
                 // Reports the failure itself, not only that the system has stopped.
                 result.completeExceptionally(e);
@@ -165,7 +159,7 @@ final class Assembly {
         ActorRef<DatabaseKeeper.Command> keeper = context.spawn(
                 DatabaseKeeper.create(
                         defragmenter,
-                        settings.reconcileInterval().multipliedBy(ROUNDS_BETWEEN_DATABASE_LOOKS),
+                        settings.reconcile().interval().multipliedBy(ROUNDS_BETWEEN_DATABASE_LOOKS),
                         listeners.quota()),
                 "database-keeper");
         return RoundListener.ofObservations(seen -> keeper.tell(new DatabaseKeeper.Observed(seen)));
@@ -212,18 +206,5 @@ final class Assembly {
     private static Duration jittered(Duration pause) {
         double factor = 1 + JITTER * (2 * new SplittableRandom().nextDouble() - 1);
         return Duration.ofNanos((long) (pause.toNanos() * factor));
-    }
-
-    private ReconcileSettings reconcileSettings() {
-        return new ReconcileSettings(
-                mode,
-                settings.onceTimeout(),
-                settings.reconcileInterval(),
-                settings.aws().scanMaxAge(),
-                POLL_DELAY,
-                POLL_DELAY_MAX,
-                REFUSAL_DELAY,
-                REFUSAL_DELAY_MAX,
-                settings.changeAttempts());
     }
 }

@@ -1,8 +1,8 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.cli.Invocation.Mode;
 import io.etcdaws.cli.Invocation.OutputFormat;
 import io.etcdaws.membership.EtcdVersion;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.sandbox.SandboxOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,7 +112,7 @@ final class CommandLineParser {
             "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z.");
     private final OptionSpec replace =
             flag("Replace a cluster that serves. Everything written after the snapshot is lost.", "--replace");
-    private final OptionSpec yes = flag("Do not ask.", "--yes");
+    private final OptionSpec yes = flag("Do not ask for confirmation.", "--yes");
     private final OptionSpec ifUpgrading =
             flag("Only if etcd on this node is newer than on another one.", "--if-upgrading");
     private final OptionSpec upgradeTo = option(
@@ -148,9 +148,8 @@ final class CommandLineParser {
                 .addSubcommand("snapshot", snapshotCommand())
                 .addSubcommand(
                         "defrag",
-                        command(
-                                "Give the free space in the members' databases back to their disks, one member at a time."
-                                        + " Periodic mode does this by itself."))
+                        command("Defragment the members' databases, one member at a time."
+                                + " Periodic mode does this by itself."))
                 .addSubcommand(
                         "restart-etcd",
                         command(
@@ -165,7 +164,7 @@ final class CommandLineParser {
                         "",
                         "Without plan or --once, etcd-aws runs in periodic mode until SIGTERM.",
                         "Exit codes: 0 success, 1 bug, 2 configuration, 3 instance metadata, 4 group,",
-                        "5 AWS, 6 timed out, 7 refused, 8 peers file, 9 etcd refused, 10 doctor found something.");
+                        "5 AWS, 6 timed out, 7 refused, 8 peers file, 9 etcd refused, 10 doctor found a problem.");
         Stream.of(once, dryRun, config, output, timeout, forceNewCluster, version, help)
                 .map(option ->
                         OptionSpec.builder(option).scopeType(ScopeType.INHERIT).build())

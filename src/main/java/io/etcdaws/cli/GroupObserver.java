@@ -67,7 +67,7 @@ final class GroupObserver implements AutoCloseable {
         });
         // A plan that waits for time to pass would go on after its first round.
         Assembly.Listeners listeners = Assembly.Listeners.of(RoundListener.ofObservations(seen::complete));
-        Assembly assembly = new Assembly(settings, Mode.PLAN, MonotonicClock.start(), listeners);
+        Assembly assembly = new Assembly(settings, Mode.PLAN, SystemMonotonicClock.start(), listeners);
         looks++;
         ActorRef<Reconciler.Command> reconciler =
                 system.systemActorOf(assembly.reconciler(outcome), "look-" + looks, Props.empty());

@@ -1,5 +1,6 @@
 package io.etcdaws.cli;
 
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,11 +18,6 @@ public record Invocation(
         OutputFormat output,
         Optional<Duration> timeout,
         Optional<String> givenUp) {
-    public enum Mode {
-        ONCE,
-        PERIODIC
-    }
-
     public enum OutputFormat {
         TEXT,
         JSON

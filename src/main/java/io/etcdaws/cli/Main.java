@@ -9,11 +9,11 @@ import io.etcdaws.cli.CommandLineParser.Parsed;
 import io.etcdaws.cli.CommandLineParser.Play;
 import io.etcdaws.cli.CommandLineParser.RestoreSnapshot;
 import io.etcdaws.cli.CommandLineParser.Show;
-import io.etcdaws.cli.Invocation.Mode;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.sandbox.Sandbox;
 import io.etcdaws.sandbox.SandboxOptions;
 import io.etcdaws.snapshot.Drill;
@@ -139,7 +139,7 @@ public final class Main {
         if (invocation.mode() == Mode.PERIODIC && !invocation.dryRun()) {
             return runner.run(invocation, settings);
         }
-        Duration limit = settings.onceTimeout().plus(GRACE);
+        Duration limit = settings.reconcile().timeout().plus(GRACE);
         Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
         try {
             return runner.run(invocation, settings);

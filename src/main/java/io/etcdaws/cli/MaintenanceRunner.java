@@ -86,25 +86,25 @@ final class MaintenanceRunner {
     }
 
     /** A step, and what it was decided on. */
-    private record Turn(MaintenanceStep step, Observation seen) {}
+    private record PlannedStep(MaintenanceStep step, Observation seen) {}
 
     /** The first step that is not a wait. */
-    private Turn await(Function<Observation, MaintenanceStep> plan) throws CommandFailed, InterruptedException {
-        Turn turn = look(plan);
-        while (turn.step() instanceof Wait wait) {
+    private PlannedStep await(Function<Observation, MaintenanceStep> plan) throws CommandFailed, InterruptedException {
+        PlannedStep planned = look(plan);
+        while (planned.step() instanceof Wait wait) {
             pause(cannot(wait));
-            turn = look(plan);
+            planned = look(plan);
         }
-        return turn;
+        return planned;
     }
 
     private static String cannot(Wait wait) {
         return "cannot take a member out of service now: " + wait.reason();
     }
 
-    private Turn look(Function<Observation, MaintenanceStep> plan) throws CommandFailed {
+    private PlannedStep look(Function<Observation, MaintenanceStep> plan) throws CommandFailed {
         Observation seen = observer.look();
-        return new Turn(plan.apply(seen), seen);
+        return new PlannedStep(plan.apply(seen), seen);
     }
 
     private void pause(String reason) throws CommandFailed, InterruptedException {
@@ -114,9 +114,9 @@ final class MaintenanceRunner {
         Thread.sleep(PAUSE_MILLIS);
     }
 
-    private void take(Turn turn) {
-        results.println(turn.step().toString());
-        EtcdException.await(defragmenter.take(turn.step(), turn.seen()));
+    private void take(PlannedStep planned) {
+        results.println(planned.step().toString());
+        EtcdException.await(defragmenter.take(planned.step(), planned.seen()));
     }
 
     private void defragment() throws CommandFailed, InterruptedException {
@@ -146,9 +146,10 @@ final class MaintenanceRunner {
     private void restartEtcd() throws CommandFailed, InterruptedException, CredentialsException, IOException {
         boolean restarted = false;
         while (!restarted) {
-            Turn turn = await(RollingRestart::next);
+            PlannedStep planned = await(RollingRestart::next);
             try (MembershipLock lock = observer.lock(
-                    turn.seen(), "a restart of etcd on " + turn.seen().self().id())) {
+                    planned.seen(),
+                    "a restart of etcd on " + planned.seen().self().id())) {
                 if (lock.otherHolder().isPresent()) {
                     pause("the members are locked by " + lock.otherHolder().get());
                 } else {
@@ -163,22 +164,22 @@ final class MaintenanceRunner {
 
     /** Returns whether etcd was restarted. Meanwhile no other node restarts its own, or changes the members. */
     private boolean restartUnder(MembershipLock lock) throws CommandFailed, InterruptedException, IOException {
-        Turn turn = look(RollingRestart::next);
-        if (turn.step() instanceof HandOver) {
-            take(turn);
-            turn = look(RollingRestart::next);
+        PlannedStep planned = look(RollingRestart::next);
+        if (planned.step() instanceof HandOver) {
+            take(planned);
+            planned = look(RollingRestart::next);
         }
-        if (!(turn.step() instanceof RestartEtcd)) {
+        if (!(planned.step() instanceof RestartEtcd)) {
             pause("the cluster changed meanwhile");
             return false;
         }
-        results.println(turn.step().toString()); // This may block, for example if somebody has stopped the terminal.
+        results.println(planned.step().toString()); // This may block, for example if somebody has stopped the terminal.
         if (lock.mayExpireSoon()) {
-            pause("this machine is too slow");
+            pause("the membership lock may expire before this step starts");
             return false;
         }
         endEtcd();
-        results.println("wait until it is healthy again");
+        results.println("waiting until etcd is healthy again");
         while (!isBack()) {
             pause("etcd on this node is not healthy yet after its restart; see journalctl -u etcd");
         }
@@ -200,8 +201,8 @@ final class MaintenanceRunner {
         if (!data.isInUse() || !data.endEtcd()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "cannot end the etcd that uses " + settings.dataDirectory().path()
-                            + ": run this as root or as the user of etcd, and where etcd's process can be seen");
+                    "cannot stop the etcd that uses " + settings.dataDirectory().path()
+                            + ": run this as root or as the user of etcd, in the same PID namespace as etcd");
         }
     }
 }

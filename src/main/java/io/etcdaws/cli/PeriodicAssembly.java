@@ -11,10 +11,10 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
+import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.SteadyClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class PeriodicAssembly {
             CompletableFuture<Outcome> result) {
         return Behaviors.setup(context -> {
             Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-            SteadyClock clock = MonotonicClock.start();
+            MonotonicClock clock = SystemMonotonicClock.start();
             Metrics metrics = new Metrics(clock, Version.read());
             Status status = new Status(clock, Version.read(), settings.policy().role());
             Liveness liveness = new Liveness(clock, LONGEST_ROUND);
@@ -76,7 +76,7 @@ final class PeriodicAssembly {
     }
 
     private static Readiness readiness(
-            Settings settings, SteadyClock clock, AtomicReference<OwnEtcd> etcd, Executor blocking) {
+            Settings settings, MonotonicClock clock, AtomicReference<OwnEtcd> etcd, Executor blocking) {
         if (settings.policy().role() == Role.MEMBER) {
             return Readiness.ofMember(clock, LONGEST_ROUND, self -> etcd.get().probe(self));
         }

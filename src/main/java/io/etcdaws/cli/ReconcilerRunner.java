@@ -41,10 +41,10 @@ final class ReconcilerRunner implements Runner {
     public ExitCode run(Invocation invocation, Settings settings) throws Exception {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
         Outcome outcome;
-        if (invocation.dryRun() || invocation.mode() == Invocation.Mode.ONCE) {
-            Mode mode = invocation.dryRun() ? Mode.PLAN : Mode.ONCE;
+        Mode mode = invocation.dryRun() ? Mode.PLAN : invocation.mode();
+        if (mode != Mode.PERIODIC) {
             Assembly.Listeners nobody = Assembly.Listeners.of(RoundListener.NONE);
-            Assembly assembly = new Assembly(settings, mode, MonotonicClock.start(), nobody);
+            Assembly assembly = new Assembly(settings, mode, SystemMonotonicClock.start(), nobody);
             outcome = run(settings.start(assembly.reconciler(result)), new Reconciler.Finish(), false, result);
         } else {
             ActorSystem<PeriodicMode.Command> system =
@@ -52,7 +52,7 @@ final class ReconcilerRunner implements Runner {
             Signal.handle(new Signal("HUP"), signal -> system.tell(new PeriodicMode.Reload()));
             outcome = run(system, new PeriodicMode.Stop(), true, result);
         }
-        tell(outcome, invocation, settings);
+        report(outcome, invocation, settings);
         return outcome.exitCode();
     }
 
@@ -109,7 +109,7 @@ final class ReconcilerRunner implements Runner {
                     "stopping before the current change has finished, after {}; the next run checks its result",
                     Describe.duration(TIME_TO_FINISH));
         } catch (ExecutionException | InterruptedException e) {
-            log.debug("waiting for the end of the run was broken off", e);
+            log.debug("interrupted while waiting for the run to finish", e);
         }
         system.terminate();
         ended(system, TIME_TO_STOP_BY_SIGNAL);
@@ -129,7 +129,7 @@ final class ReconcilerRunner implements Runner {
         }
     }
 
-    private void tell(Outcome outcome, Invocation invocation, Settings settings) {
+    private void report(Outcome outcome, Invocation invocation, Settings settings) {
         if (outcome.exitCode() != ExitCode.DONE) {
             log.error("{} (exit code {})", outcome.message(), outcome.exitCode().code());
             return;

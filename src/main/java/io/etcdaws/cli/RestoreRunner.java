@@ -71,7 +71,7 @@ final class RestoreRunner implements Site, AutoCloseable {
                                     command.until(),
                                     command.replace(),
                                     command.invocation().dryRun(),
-                                    settings.onceTimeout()))
+                                    settings.reconcile().timeout()))
                     .run();
             return ExitCode.DONE;
         }
@@ -117,7 +117,7 @@ final class RestoreRunner implements Site, AutoCloseable {
                     .toCompletableFuture()
                     .join();
         } catch (CredentialsException | CompletionException e) {
-            log.debug("{} does not tell its revision", address, e);
+            log.debug("{} does not report its revision", address, e);
             return OptionalLong.empty();
         }
     }
@@ -182,7 +182,7 @@ final class RestoreRunner implements Site, AutoCloseable {
         }
         throw new CommandFailed(
                 ExitCode.CONFIGURATION,
-                "nobody can answer, because there is no terminal. Read the plan above, then add --yes. Nothing was changed");
+                "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed");
     }
 
     @Override

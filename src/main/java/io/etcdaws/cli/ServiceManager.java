@@ -24,14 +24,14 @@ final class ServiceManager implements RoundListener {
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
     @FunctionalInterface
-    interface Teller {
+    interface Notifier {
         /** Blocks. Returns the problem, if there is one. */
-        Optional<String> tell(List<String> news);
+        Optional<String> notifySystemd(List<String> news);
     }
 
     private final boolean present;
     private final Executor blocking;
-    private final Teller teller;
+    private final Notifier notifier;
     private boolean settled;
     private String status = "";
     private boolean toldReady;
@@ -43,21 +43,21 @@ final class ServiceManager implements RoundListener {
         this(environment, blocking, ServiceManager::run);
     }
 
-    ServiceManager(Map<String, String> environment, Executor blocking, Teller teller) {
+    ServiceManager(Map<String, String> environment, Executor blocking, Notifier notifier) {
         this.present = !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
         this.blocking = blocking;
-        this.teller = teller;
+        this.notifier = notifier;
     }
 
     @Override
     public synchronized void ended(Round round) {
         settled |= round.settled();
         status = round.result();
-        tell();
+        notifySystemd();
     }
 
     /** Sends one message at a time, and retries after the next round. */
-    private synchronized void tell() {
+    private synchronized void notifySystemd() {
         boolean ready = settled && !toldReady;
         String line = status;
         List<String> news = new ArrayList<>();
@@ -69,7 +69,7 @@ final class ServiceManager implements RoundListener {
         }
         if (present && !telling && !news.isEmpty()) {
             telling = true;
-            blocking.execute(() -> told(ready, line, teller.tell(news)));
+            blocking.execute(() -> told(ready, line, notifier.notifySystemd(news)));
         }
     }
 
@@ -85,7 +85,7 @@ final class ServiceManager implements RoundListener {
         problem = "";
         toldReady |= ready;
         toldStatus = line;
-        tell();
+        notifySystemd();
     }
 
     private static Optional<String> run(List<String> news) {

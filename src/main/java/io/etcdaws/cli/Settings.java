@@ -8,6 +8,7 @@ import io.etcdaws.membership.Policy;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.reconcile.ReconcileSettings;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * All settings, checked. {@code application.conf} explains them.
  *
- * @param changeAttempts how often a refused membership change is tried in a one-shot run
  * @param watchInterval the pause between two looks at the notices in the instance metadata
  * @param snapshots where snapshots are kept
  * @param libraries the settings of Pekko
@@ -35,11 +35,9 @@ public record Settings(
         Optional<ChangeCommand> changeCommand,
         DataDirectoryPart dataDirectory,
         EtcdSettings etcd,
-        int changeAttempts,
         AwsSettings aws,
         Duration watchInterval,
-        Duration onceTimeout,
-        Duration reconcileInterval,
+        ReconcileSettings reconcile,
         SnapshotPart snapshots,
         Optional<InetSocketAddress> managementAddress,
         LogPart log,

@@ -13,6 +13,8 @@ import io.etcdaws.peersfile.InexpressibleException;
 import io.etcdaws.peersfile.PeersFileContent;
 import io.etcdaws.peersfile.PeersFileFormat;
 import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.reconcile.ReconcileSettings;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,13 @@ record SettingsLoader(SettingsReader reader) {
     private static final int MISSED_TURNS = 3;
     private static final Duration FIRST_BACK_OFF = Duration.ofMillis(200);
     private static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(5);
+    private static final Duration POLL_DELAY = Duration.ofMillis(100);
+    private static final Duration POLL_DELAY_MAX = Duration.ofMillis(500);
+
+    /** etcd refuses changes for about 5 s after a member has started. */
+    private static final Duration REFUSAL_DELAY = Duration.ofSeconds(2);
+
+    private static final Duration REFUSAL_DELAY_MAX = Duration.ofSeconds(10);
 
     private enum Scheme {
         HTTP,
@@ -32,7 +41,7 @@ record SettingsLoader(SettingsReader reader) {
     }
 
     Settings load(Invocation invocation) {
-        Duration onceTimeout = reader.duration("once.timeout");
+        ReconcileSettings reconcile = reconcile(invocation.mode());
         EtcdSettings etcd = etcd();
         DataDirectoryPart dataDirectory = new DataDirectoryPart(
                 reader.path("etcd.data-dir"), reader.isGiven("etcd.data-dir"), reader.optionalPath("etcd.wal-dir"));
@@ -44,18 +53,29 @@ record SettingsLoader(SettingsReader reader) {
                 changeCommand(),
                 dataDirectory,
                 etcd,
-                reader.count("etcd.change-attempts", MOST_ATTEMPTS),
                 aws(),
                 reader.duration("metadata.watch-interval"),
-                onceTimeout,
-                reader.duration("reconcile.interval"),
+                reconcile,
                 snapshots(),
                 reader.listenAddress("management.address"),
                 new LogPart(
                         reader.choice("log.level", LogPart.Level.class),
                         reader.choice("log.format", LogPart.Format.class)),
                 reader.libraries(),
-                warnings(etcd, policy, onceTimeout));
+                warnings(etcd, policy, reconcile.timeout()));
+    }
+
+    private ReconcileSettings reconcile(Mode mode) {
+        return new ReconcileSettings(
+                mode,
+                reader.duration("once.timeout"),
+                reader.duration("reconcile.interval"),
+                reader.duration("aws.scan-max-age"),
+                POLL_DELAY,
+                POLL_DELAY_MAX,
+                REFUSAL_DELAY,
+                REFUSAL_DELAY_MAX,
+                reader.count("etcd.change-attempts", MOST_ATTEMPTS));
     }
 
     private Policy policy(EtcdSettings etcd, Invocation invocation) {
@@ -70,7 +90,7 @@ record SettingsLoader(SettingsReader reader) {
                 etcd.peerPort(),
                 invocation.givenUp(),
                 reader.text("etcd.cluster-token"),
-                invocation.mode() == Invocation.Mode.PERIODIC ? Optional.of(periodic()) : Optional.empty());
+                invocation.mode() == Mode.PERIODIC ? Optional.of(periodic()) : Optional.empty());
     }
 
     /** A reused answer must not confirm itself. */
@@ -156,7 +176,7 @@ record SettingsLoader(SettingsReader reader) {
         if (hasOne != reader.optionalText(other).isPresent()) {
             String set = hasOne ? one : other;
             String missing = hasOne ? other : one;
-            throw new ConfigurationException(reader.tell(set) + ", but " + SettingsSources.ROOT + "." + missing
+            throw new ConfigurationException(reader.describeKey(set) + ", but " + SettingsSources.ROOT + "." + missing
                     + " is not set. Set both or neither");
         }
     }
@@ -165,7 +185,7 @@ record SettingsLoader(SettingsReader reader) {
     private void requireTlsWhereItIsSetUp(EtcdSettings etcd) {
         for (String key : List.of("etcd.tls.ca-file", "etcd.tls.cert-file")) {
             if (!etcd.usesTls() && reader.optionalText(key).isPresent()) {
-                throw new ConfigurationException(reader.tell(key) + ", but TLS is off. Set"
+                throw new ConfigurationException(reader.describeKey(key) + ", but TLS is off. Set"
                         + " etcd-aws.etcd.client-scheme or etcd-aws.etcd.peer-scheme to https (ETCD_CLIENT_SCHEME,"
                         + " ETCD_PEER_SCHEME), or remove it");
             }
@@ -188,8 +208,8 @@ record SettingsLoader(SettingsReader reader) {
     private AwsSettings aws() {
         if (reader.optionalText("group.name").isPresent()
                 && reader.optionalText("proxy.group").isPresent()) {
-            throw new ConfigurationException(reader.tell("group.name") + ", and " + reader.tell("proxy.group")
-                    + ". Set the first for a member, or the second for a proxy");
+            throw new ConfigurationException(reader.describeKey("group.name") + ", and "
+                    + reader.describeKey("proxy.group") + ". Set the first for a member, or the second for a proxy");
         }
         return new AwsSettings(
                 metadataEndpoint(),
@@ -219,16 +239,16 @@ record SettingsLoader(SettingsReader reader) {
     private List<String> warnings(EtcdSettings etcd, Policy policy, Duration onceTimeout) {
         List<String> warnings = new ArrayList<>();
         if (etcd.insecureSkipVerify()) {
-            warnings.add(reader.tell("etcd.tls.insecure-skip-verify")
+            warnings.add(reader.describeKey("etcd.tls.insecure-skip-verify")
                     + ": an attacker who answers in place of a peer can make etcd-aws remove members");
         }
         if (etcd.username().isPresent() && etcd.clientScheme().equals("http")) {
-            warnings.add(reader.tell("etcd.username") + ", but the client port uses no TLS, so the password is"
+            warnings.add(reader.describeKey("etcd.username") + ", but the client port uses no TLS, so the password is"
                     + " visible on the network");
         }
         if (onceTimeout.compareTo(policy.stableMargin()) <= 0) {
-            warnings.add(reader.tell("once.timeout") + ", which is not longer than bootstrap.stable-margin, so no new"
-                    + " cluster can form");
+            warnings.add(reader.describeKey("once.timeout")
+                    + ", which is not longer than bootstrap.stable-margin, so no new cluster can form");
         }
         return warnings;
     }

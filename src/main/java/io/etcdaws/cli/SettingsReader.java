@@ -164,11 +164,11 @@ final class SettingsReader {
     }
 
     ConfigurationException invalid(String key, String allowed) {
-        return new ConfigurationException(tell(key) + ": must be " + allowed);
+        return new ConfigurationException(describeKey(key) + ": must be " + allowed);
     }
 
     /** The key, its value and its origin, for messages. */
-    String tell(String key) {
+    String describeKey(String key) {
         return full(key) + " is '" + optionalText(key).orElse("") + "' ("
                 + describe(merged.getValue(full(key)).origin()) + ")";
     }

@@ -93,7 +93,7 @@ final class SettingsSources {
             } else if (!path.equals(PEKKO) && !isSection(path)) {
                 throw new ConfigurationException(told + "is unknown" + suggestion(path));
             } else if (!(value instanceof ConfigObject inner)) {
-                throw new ConfigurationException(told + "is a section: keys in braces");
+                throw new ConfigurationException(told + "must be a section with keys in braces");
             } else if (!path.equals(PEKKO)) {
                 requireKnown(path + ".", inner);
             }

@@ -23,7 +23,7 @@ record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
     CompletionStage<VersionReply> version() {
         return conversation
                 .send(baseUrl, HttpRequest.GET("/version"))
-                .thenApply(reply -> Json.read(reply, VersionReply::of));
+                .thenApply(reply -> EtcdJson.read(reply, VersionReply::of));
     }
 
     MembersApi speaking(Dialect dialect) {
@@ -97,13 +97,13 @@ record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
     CompletionStage<MemberMetrics> metrics() {
         return conversation
                 .send(baseUrl, HttpRequest.GET("/metrics"))
-                .thenApply(reply -> Json.read(reply, MemberMetrics::of));
+                .thenApply(reply -> EtcdJson.read(reply, MemberMetrics::of));
     }
 
     /** Whether {@code /health} confirms a quorum. Ignores an exceeded space quota, which it also reports. */
     CompletionStage<Boolean> healthy() {
         return conversation
                 .send(baseUrl, HttpRequest.GET("/health?exclude=NOSPACE"))
-                .thenApply(reply -> reply.ok() && Json.truth(Json.object(reply), "health"));
+                .thenApply(reply -> reply.ok() && EtcdJson.readBoolean(EtcdJson.object(reply), "health"));
     }
 }

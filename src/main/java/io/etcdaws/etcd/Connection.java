@@ -160,7 +160,7 @@ final class Connection {
         Asked now = asked.getAndSet(null);
         if (now != null) {
             Throwable why = failure == null ? new EtcdException(Kind.BROKEN, "closed") : failure;
-            now.reply().completeExceptionally(understand(why, now.label()));
+            now.reply().completeExceptionally(classifyFailure(why, now.label()));
         }
     }
 
@@ -194,7 +194,7 @@ final class Connection {
         killSwitch.abort(why);
     }
 
-    private EtcdException understand(Throwable failure, String label) {
+    private EtcdException classifyFailure(Throwable failure, String label) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
             if (cause instanceof EtcdException known) {

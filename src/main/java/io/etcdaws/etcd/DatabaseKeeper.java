@@ -145,7 +145,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         failed = true;
         nextLook = seen.now().plus(betweenLooks);
         log.warn(
-                "cannot give free space in etcd's databases back: {}; trying again in {}",
+                "cannot defragment etcd's databases: {}; trying again in {}",
                 why.getMessage(),
                 Describe.duration(betweenLooks));
     }

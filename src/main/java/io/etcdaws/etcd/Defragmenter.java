@@ -92,7 +92,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             }
             taking.accept(step); // This may block, for example if somebody has stopped the terminal.
             if (lock.mayExpireSoon()) {
-                return new Wait("this machine is too slow");
+                return new Wait("the membership lock may expire before this step starts");
             }
             if (!lock.isHeld() && isNone(plan.apply(lookAgain(seen)))) {
                 return new Wait("another member is out of service");
@@ -127,7 +127,10 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             return client.moveLeader(
                     endpoint(handOver.leader(), seen), handOver.to().id());
         }
-        return step instanceof EndAlarm ? client.endNoSpace(voter(seen)) : CompletableFuture.completedFuture(null);
+        if (step instanceof EndAlarm) {
+            return client.endNoSpace(voter(seen));
+        }
+        throw new IllegalArgumentException("not a step of a defragmentation: " + step);
     }
 
     /** One of the voters, all of which serve whenever a step is due. */

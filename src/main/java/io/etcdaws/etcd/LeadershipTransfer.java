@@ -4,7 +4,6 @@ import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
@@ -50,7 +49,7 @@ final class LeadershipTransfer extends Work {
 
     @Override
     CompletionStage<ChangeOutcome> begin() {
-        return look(Places.of(to, List.of(leader))).thenCompose(this::move);
+        return look(ClientUrls.of(to, List.of(leader))).thenCompose(this::move);
     }
 
     private CompletionStage<ChangeOutcome> move(List<PeerState> seen) {
@@ -81,7 +80,7 @@ final class LeadershipTransfer extends Work {
     }
 
     private CompletionStage<ChangeOutcome> whoLeads(String after) {
-        Set<Endpoint> both = new LinkedHashSet<>(Places.of(to, List.of(leader)));
+        Set<Endpoint> both = new LinkedHashSet<>(ClientUrls.of(to, List.of(leader)));
         both.add(leader);
         return look(both).thenApply(seen -> {
             Set<MemberId> leaders = ofThisCluster(seen)
@@ -109,6 +108,6 @@ final class LeadershipTransfer extends Work {
     }
 
     private static String describe(List<PeerState> seen) {
-        return seen.stream().map(Describe::state).distinct().collect(Collectors.joining("; "));
+        return seen.stream().map(PeerState::describe).distinct().collect(Collectors.joining("; "));
     }
 }

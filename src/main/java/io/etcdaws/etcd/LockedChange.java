@@ -15,7 +15,6 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
-import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerUrl;
@@ -221,7 +220,7 @@ final class LockedChange extends Work {
                     if (failure != null) {
                         return done(new Refused("cannot read the member list: " + message(failure), false));
                     }
-                    if (inEffect(list.members())) {
+                    if (change.isInEffect(list.members())) {
                         return done(new Changed(list.members(), "nothing to do: the member list already shows it"));
                     }
                     if (!isOfThisCluster(list) || !shape(list.members()).equals(shape(basis.members()))) {
@@ -306,7 +305,7 @@ final class LockedChange extends Work {
 
     private CompletionStage<ChangeOutcome> confirmed(Route route, List<Member> after) {
         passed("read back");
-        return inEffect(after)
+        return change.isInEffect(after)
                 ? done(new Changed(after, "etcd at " + route.sender() + " confirmed it"))
                 : settle(
                         route,
@@ -358,7 +357,7 @@ final class LockedChange extends Work {
         return bestList(witness).thenCompose(list -> {
             Optional<MemberList> usable = list.filter(it -> isOfThisCluster(it)
                     && it.answeredBy().filter(this::isRemoved).isEmpty());
-            if (usable.filter(it -> inEffect(it.members())).isPresent()) {
+            if (usable.filter(it -> change.isInEffect(it.members())).isPresent()) {
                 return done(new Changed(
                         usable.get().members(),
                         "the member list of " + witness + " shows it, although: " + why.getMessage()));
@@ -392,24 +391,6 @@ final class LockedChange extends Work {
         }
         return new Uncertain(message(why) + "; "
                 + (list.isPresent() ? "the member lists do not show it yet" : "no member list could be read"));
-    }
-
-    private boolean inEffect(List<Member> members) {
-        if (change instanceof Add add) {
-            return members.stream()
-                    .anyMatch(it -> peerUrls(it).contains(add.peerUrl().text()));
-        }
-        if (change instanceof Remove remove) {
-            return members.stream()
-                    .noneMatch(it -> it.id().equals(remove.member().id()));
-        }
-        if (change instanceof Update update) {
-            return members.stream()
-                    .anyMatch(it -> it.id().equals(update.member().id())
-                            && peerUrls(it).equals(List.of(update.peerUrl().text())));
-        }
-        MemberId promoted = ((Promote) change).member().id();
-        return members.stream().anyMatch(it -> it.id().equals(promoted) && it.voter());
     }
 
     private boolean isOfThisCluster(MemberList list) {

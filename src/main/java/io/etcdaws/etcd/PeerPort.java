@@ -33,21 +33,22 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
      * @param members the member list, or the initial cluster
      * @param restored whether the cluster has data without a version, because it was restored from a snapshot
      */
-    record Told(ClusterId cluster, List<Member> members, String clusterVersion, boolean restored) {
+    record ClusterInfo(ClusterId cluster, List<Member> members, String clusterVersion, boolean restored) {
         /** Whether the cluster has never had a quorum, and so has no data. */
         boolean forming() {
             return clusterVersion.equals(NOT_DECIDED) && !restored;
         }
 
-        private Told asRestored() {
-            return new Told(cluster, members, clusterVersion, true);
+        private ClusterInfo asRestored() {
+            return new ClusterInfo(cluster, members, clusterVersion, true);
         }
     }
 
-    CompletionStage<Told> tell() {
+    CompletionStage<ClusterInfo> readClusterInfo() {
         return get("/version")
-                .thenApply(reply -> Json.read(reply, it -> clusterVersionOf(it)))
-                .thenCompose(version -> get("/members").thenApply(reply -> Json.read(reply, it -> told(it, version))))
+                .thenApply(reply -> EtcdJson.read(reply, it -> clusterVersionOf(it)))
+                .thenCompose(version ->
+                        get("/members").thenApply(reply -> EtcdJson.read(reply, it -> info(it, version))))
                 .thenCompose(this::withRestored);
     }
 
@@ -55,20 +56,20 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
      * A restored cluster reports no version before its first quorum, like a new one. Only its revision shows the
      * difference. The result is kept, because etcd computes a hash for it.
      */
-    private CompletionStage<Told> withRestored(Told told) {
-        if (!told.forming()) {
-            return CompletableFuture.completedFuture(told);
+    private CompletionStage<ClusterInfo> withRestored(ClusterInfo info) {
+        if (!info.forming()) {
+            return CompletableFuture.completedFuture(info);
         }
-        if (restored.contains(told.cluster())) {
-            return CompletableFuture.completedFuture(told.asRestored());
+        if (restored.contains(info.cluster())) {
+            return CompletableFuture.completedFuture(info.asRestored());
         }
         return revision().thenApply(revision -> {
             // etcd before 3.4 does not have this path.
             if (revision.isEmpty() || revision.getAsLong() <= FIRST_REVISION) {
-                return told;
+                return info;
             }
-            restored.add(told.cluster());
-            return told.asRestored();
+            restored.add(info.cluster());
+            return info.asRestored();
         });
     }
 
@@ -77,7 +78,7 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
         return askForHash(0)
                 .thenApply(reply -> reply.status() == NOT_FOUND
                         ? OptionalLong.empty()
-                        : OptionalLong.of(Json.read(reply, it -> revision(it))));
+                        : OptionalLong.of(EtcdJson.read(reply, it -> revision(it))));
     }
 
     private CompletionStage<HttpReply> askForHash(long revision) {
@@ -88,17 +89,17 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
 
     CompletionStage<KeysHash> hash(long revision) {
         return askForHash(revision).thenApply(reply -> {
-            JsonObject answer = Json.object(reply.orRefusal());
+            JsonObject answer = EtcdJson.object(reply.orRefusal());
             return new KeysHash(
                     revision(reply),
                     // -1 if there was no compaction yet.
                     answer.get("compact_revision").getAsLong(),
-                    Json.unsigned(answer, "hash"));
+                    EtcdJson.unsigned(answer, "hash"));
         });
     }
 
     private static long revision(HttpReply reply) {
-        long revision = Json.unsigned(Json.inner(Json.object(reply), "header"), "revision");
+        long revision = EtcdJson.unsigned(EtcdJson.inner(EtcdJson.object(reply), "header"), "revision");
         if (revision == 0) {
             throw new IllegalArgumentException("no revision");
         }
@@ -118,19 +119,19 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
     }
 
     private static String clusterVersionOf(HttpReply reply) {
-        String version = Json.text(Json.object(reply), "etcdcluster");
+        String version = EtcdJson.text(EtcdJson.object(reply), "etcdcluster");
         if (version.isEmpty()) {
             throw new IllegalArgumentException("no cluster version");
         }
         return version;
     }
 
-    private static Told told(HttpReply reply, String clusterVersion) {
+    private static ClusterInfo info(HttpReply reply, String clusterVersion) {
         String cluster =
                 reply.clusterId().orElseThrow(() -> new IllegalArgumentException("no header X-Etcd-Cluster-Id"));
-        return new Told(
+        return new ClusterInfo(
                 ClusterId.parseHex(cluster),
-                Json.members(Json.array(reply), "id", MemberId::parseDecimal),
+                EtcdJson.members(EtcdJson.array(reply), "id", MemberId::parseDecimal),
                 clusterVersion,
                 false);
     }

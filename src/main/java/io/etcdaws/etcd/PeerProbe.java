@@ -4,7 +4,7 @@ import io.etcdaws.etcd.ClientPort.Found;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.MembersApi.Status;
-import io.etcdaws.etcd.PeerPort.Told;
+import io.etcdaws.etcd.PeerPort.ClusterInfo;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Forming;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Probes the client port, and the peer port if that does not answer. {@link EtcdClient#probe} documents the result. */
 record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peerPort) {
-    private enum Ending {
+    private enum PortResult {
         ANSWERED,
         REFUSED,
         NO_CONNECTION,
@@ -36,7 +36,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     }
 
     /** A port's answer or failure. */
-    private record Side<T>(Optional<T> answer, Ending ending, String detail) {}
+    private record Side<T>(Optional<T> answer, PortResult result, String detail) {}
 
     /** When to ask the other port as well. */
     private static final Duration LATE = Duration.ofMillis(300);
@@ -44,12 +44,12 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     /** Never fails. */
     CompletionStage<PeerState> run() {
         CompletionStage<Side<PeerState>> client = askClientPort();
-        CompletionStage<Optional<Side<Told>>> peer = unless(
+        CompletionStage<Optional<Side<ClusterInfo>>> peer = unless(
                 client.thenApply(side -> side.answer().isPresent()),
-                () -> side(peerPort.tell(), PeerProbe::ending).thenApply(Optional::of));
+                () -> side(peerPort.readClusterInfo(), PeerProbe::result).thenApply(Optional::of));
         return client.thenCompose(side -> side.answer().isPresent()
                 ? CompletableFuture.completedFuture(side.answer().get())
-                : peer.thenApply(told -> classify(side, told.orElseThrow())));
+                : peer.thenApply(info -> classify(side, info.orElseThrow())));
     }
 
     /** Asks a second question if the first fails or is late. */
@@ -63,11 +63,11 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     }
 
     private CompletionStage<Side<PeerState>> askClientPort() {
-        return side(clientPort.version(), PeerProbe::ending)
+        return side(clientPort.version(), PeerProbe::result)
                 .thenCompose(side -> side.answer().isPresent()
-                        ? side(clientPort.find(side.answer().get()).thenCompose(this::serving), PeerProbe::laterEnding)
+                        ? side(clientPort.find(side.answer().get()).thenCompose(this::serving), PeerProbe::laterResult)
                         : CompletableFuture.completedFuture(
-                                new Side<>(Optional.empty(), side.ending(), side.detail())));
+                                new Side<>(Optional.empty(), side.result(), side.detail())));
     }
 
     /** Collects what the member reports in time. */
@@ -133,64 +133,65 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     }
 
     /** Implements the table of {@link EtcdClient#probe}. */
-    private static PeerState classify(Side<PeerState> client, Side<Told> peer) {
+    private static PeerState classify(Side<PeerState> client, Side<ClusterInfo> peer) {
         String detail = client.detail() + "; " + describe(peer);
-        if (client.ending() == Ending.REJECTED) {
+        if (client.result() == PortResult.REJECTED) {
             return new Rejected(detail);
         }
-        if (client.ending() == Ending.STALLED) {
+        if (client.result() == PortResult.STALLED) {
             return new Silent(detail);
         }
         if (peer.answer().isPresent()) {
-            return member(client.ending(), peer.answer().get(), detail);
+            return member(client.result(), peer.answer().get(), detail);
         }
-        if (peer.ending() == Ending.REJECTED) {
+        if (peer.result() == PortResult.REJECTED) {
             return new Rejected(detail);
         }
-        return client.ending() == Ending.REFUSED && peer.ending() == Ending.REFUSED
+        return client.result() == PortResult.REFUSED && peer.result() == PortResult.REFUSED
                 ? new NotServing()
                 : new Silent(detail);
     }
 
-    private static PeerState member(Ending ofClient, Told told, String detail) {
-        if (told.forming()) {
-            return new Forming(told.cluster(), told.members());
+    private static PeerState member(PortResult ofClient, ClusterInfo info, String detail) {
+        if (info.forming()) {
+            return new Forming(info.cluster(), info.members());
         }
-        return ofClient == Ending.MUTE
-                ? new HoldsData(told.cluster(), told.members(), told.clusterVersion())
+        return ofClient == PortResult.MUTE
+                ? new HoldsData(info.cluster(), info.members(), info.clusterVersion())
                 : new Rejected(detail + ". etcd runs there, but its client port cannot be reached from this node");
     }
 
-    private static String describe(Side<Told> peer) {
+    private static String describe(Side<ClusterInfo> peer) {
         return peer.answer()
-                .map(told -> "its peer port reports cluster version " + told.clusterVersion() + " of cluster "
-                        + told.cluster())
+                .map(info -> "its peer port reports cluster version " + info.clusterVersion() + " of cluster "
+                        + info.cluster())
                 .orElse(peer.detail());
     }
 
-    private static Ending ending(EtcdException failure) {
+    private static PortResult result(EtcdException failure) {
         return switch (failure.kind()) {
-            case CONNECTION_REFUSED -> Ending.REFUSED;
-            case NO_CONNECTION -> Ending.NO_CONNECTION;
-            case TIMED_OUT -> Ending.MUTE;
-            default -> Ending.REJECTED;
+            case CONNECTION_REFUSED -> PortResult.REFUSED;
+            case NO_CONNECTION -> PortResult.NO_CONNECTION;
+            case TIMED_OUT -> PortResult.MUTE;
+            default -> PortResult.REJECTED;
         };
     }
 
-    private static Ending laterEnding(EtcdException failure) {
+    private static PortResult laterResult(EtcdException failure) {
         return switch (failure.kind()) {
-            case CONNECTION_REFUSED, NO_CONNECTION, TIMED_OUT, BROKEN, UNDECIDED -> Ending.STALLED;
-            default -> Ending.REJECTED;
+            case CONNECTION_REFUSED, NO_CONNECTION, TIMED_OUT, BROKEN, UNDECIDED -> PortResult.STALLED;
+            default -> PortResult.REJECTED;
         };
     }
 
-    private static <T> CompletionStage<Side<T>> side(CompletionStage<T> asked, Function<EtcdException, Ending> ending) {
+    private static <T> CompletionStage<Side<T>> side(
+            CompletionStage<T> asked, Function<EtcdException, PortResult> result) {
         return asked.handle((answer, failure) -> {
             if (failure == null) {
-                return new Side<>(Optional.of(answer), Ending.ANSWERED, "");
+                return new Side<>(Optional.of(answer), PortResult.ANSWERED, "");
             }
             EtcdException why = EtcdException.of(failure);
-            return new Side<>(Optional.empty(), ending.apply(why), String.valueOf(why.getMessage()));
+            return new Side<>(Optional.empty(), result.apply(why), String.valueOf(why.getMessage()));
         });
     }
 

@@ -54,7 +54,7 @@ final class Pem {
             }
         }
         if (found.isEmpty()) {
-            throw new CredentialsException("contains no PEM certificate" + insteadThereIs(text));
+            throw new CredentialsException("contains no PEM certificate" + describeContent(text));
         }
         return List.copyOf(found);
     }
@@ -81,7 +81,7 @@ final class Pem {
                 return privateKey(block, Optional.ofNullable(curve));
             }
         }
-        throw new CredentialsException("contains no PEM private key" + insteadThereIs(text));
+        throw new CredentialsException("contains no PEM private key" + describeContent(text));
     }
 
     private static PrivateKey privateKey(Block block, Optional<byte[]> curve) throws CredentialsException {
@@ -204,7 +204,7 @@ final class Pem {
         return blocks;
     }
 
-    private static String insteadThereIs(String text) {
+    private static String describeContent(String text) {
         List<String> labels = blocks(text).stream().map(Block::label).toList();
         return labels.isEmpty() ? "" : ", only " + String.join(", ", labels);
     }

@@ -5,7 +5,6 @@ import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
@@ -44,11 +43,12 @@ record QuorumCheck(
         Map<Endpoint, Duration> asked = new LinkedHashMap<>();
         via.forEach(endpoint -> asked.put(endpoint, deadline));
         if (change instanceof Promote promote) {
-            Places.of(promote.member(), via).forEach(endpoint -> asked.put(endpoint, deadline));
+            ClientUrls.of(promote.member(), via).forEach(endpoint -> asked.put(endpoint, deadline));
         }
         Duration brief = deadline.compareTo(FOR_THE_DEAD) < 0 ? deadline : FOR_THE_DEAD;
         removedAsDead()
-                .ifPresent(member -> Places.of(member, via).forEach(endpoint -> asked.putIfAbsent(endpoint, brief)));
+                .ifPresent(
+                        member -> ClientUrls.of(member, via).forEach(endpoint -> asked.putIfAbsent(endpoint, brief)));
         return asked;
     }
 
@@ -77,7 +77,7 @@ record QuorumCheck(
         if (back.isPresent()) {
             return Optional.of(back.get() + " answers again, so it was not removed");
         }
-        return keepsQuorum(healthy)
+        return change.keepsQuorum(basis.voters(), healthy)
                 ? Optional.empty()
                 : Optional.of("too few healthy voters to " + change + ": the cluster could lose its quorum");
     }
@@ -92,31 +92,6 @@ record QuorumCheck(
                 .anyMatch(state -> state instanceof Serving serving
                         && isOfThisCluster(serving)
                         && serving.self().equals(member.id()));
-    }
-
-    private boolean keepsQuorum(Set<MemberId> healthy) {
-        int voters = basis.voters().size();
-        int serving = serving(basis.voters(), healthy);
-        if (change instanceof Add add) {
-            // The decision has already accepted that a cluster of one stops.
-            int needed = add.learner() || voters == 1 ? voters : voters + 1;
-            return serving >= ClusterView.quorumOf(needed);
-        }
-        List<Member> others =
-                basis.voters().stream().filter(voter -> !isChanged(voter)).toList();
-        if (change instanceof Remove) {
-            return serving(others, healthy) >= ClusterView.quorumOf(others.size());
-        }
-        if (change instanceof Update) {
-            // The other voters lose this member if the new URL is wrong. In a cluster of one or two, the decision is
-            // certain that it is right.
-            return serving(others, healthy) >= ClusterView.quorumOf(voters) || (voters <= 2 && serving == voters);
-        }
-        return serving + serving(List.of(((Promote) change).member()), healthy) >= ClusterView.quorumOf(voters + 1);
-    }
-
-    private static int serving(List<Member> members, Set<MemberId> healthy) {
-        return (int) members.stream().filter(it -> healthy.contains(it.id())).count();
     }
 
     /** Whether this member is removed or moved, so that it does not count. */

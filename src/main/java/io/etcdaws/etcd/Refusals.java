@@ -123,11 +123,11 @@ final class Refusals {
             return reply.excerpt();
         }
         try {
-            JsonObject body = Json.object(reply);
+            JsonObject body = EtcdJson.object(reply);
             JsonElement error = body.get("error");
             JsonObject source = error instanceof JsonObject inner ? inner : body;
-            String message = Json.text(source, "message");
-            String found = message.isEmpty() ? Json.text(source, "error") : message;
+            String message = EtcdJson.text(source, "message");
+            String found = message.isEmpty() ? EtcdJson.text(source, "error") : message;
             return found.isEmpty() ? reply.excerpt() : found;
         } catch (EtcdException notJson) {
             return reply.excerpt();

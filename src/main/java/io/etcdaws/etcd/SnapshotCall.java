@@ -171,7 +171,7 @@ record SnapshotCall(Connection.Making making, String baseUrl) {
         }
 
         private static IOException notASnapshot() {
-            return new IOException("what the member streams is not a snapshot of etcd");
+            return new IOException("the member did not send a valid etcd snapshot");
         }
 
         /** Reads a message of protocol buffers: each field begins with its number and its type. */

@@ -40,7 +40,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     public CompletionStage<Status> status() {
         // The member list shows whether the v2 API is available.
         return succeed(HttpRequest.GET(MEMBERS)).thenCompose(members -> {
-            ClusterId cluster = Json.read(members, V2Api::clusterOf);
+            ClusterId cluster = EtcdJson.read(members, V2Api::clusterOf);
             return self().thenCombine(
                             leader(),
                             (self, leader) -> new Status(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN));
@@ -52,7 +52,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     private static MemberId idOf(HttpReply reply) {
-        return Json.read(reply, it -> MemberId.parseHex(Json.text(Json.object(it), "id")));
+        return EtcdJson.read(reply, it -> MemberId.parseHex(EtcdJson.text(EtcdJson.object(it), "id")));
     }
 
     /** The statistics may name an old leader. */
@@ -66,12 +66,15 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         return succeed(HttpRequest.GET(MEMBERS))
                 .thenCombine(
                         self(),
-                        (reply, self) -> Json.read(
+                        (reply, self) -> EtcdJson.read(
                                 reply,
                                 it -> new MemberList(
                                         clusterOf(it),
                                         Optional.of(self),
-                                        Json.members(Json.list(Json.object(it), "members"), "id", MemberId::parseHex),
+                                        EtcdJson.members(
+                                                EtcdJson.list(EtcdJson.object(it), "members"),
+                                                "id",
+                                                MemberId::parseHex),
                                         false)));
     }
 
@@ -111,7 +114,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     private static HttpRequest at(HttpRequest request, PeerUrl peerUrl) {
         return request.withEntity(HttpEntities.create(
-                ContentTypes.APPLICATION_JSON, Json.peerUrls(peerUrl).toString()));
+                ContentTypes.APPLICATION_JSON, EtcdJson.peerUrls(peerUrl).toString()));
     }
 
     private CompletionStage<List<Member>> listAfter(HttpReply reply) {
@@ -136,15 +139,16 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
                     if (reply.status() != CREATED) {
                         throw Refusals.of(reply);
                     }
-                    String index = Json.text(Json.inner(Json.object(reply), "node"), "modifiedIndex");
+                    String index = EtcdJson.text(EtcdJson.inner(EtcdJson.object(reply), "node"), "modifiedIndex");
                     return CompletableFuture.completedFuture(new LockAttempt.Taken(new Lock(PeerState.Api.V2, index)));
                 });
     }
 
     private CompletionStage<String> holder() {
         return send(HttpRequest.GET(LOCK))
-                .thenApply(reply ->
-                        reply.ok() ? Json.text(Json.inner(Json.object(reply), "node"), "value") : "another node");
+                .thenApply(reply -> reply.ok()
+                        ? EtcdJson.text(EtcdJson.inner(EtcdJson.object(reply), "node"), "value")
+                        : "another node");
     }
 
     /** Deletes the key only if this process created it. */

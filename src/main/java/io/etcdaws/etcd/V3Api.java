@@ -49,27 +49,27 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     /** The member answers this without a quorum. */
     @Override
     public CompletionStage<Status> status() {
-        return call("/maintenance/status", new JsonObject()).thenApply(reply -> Json.read(reply, V3Api::statusOf));
+        return call("/maintenance/status", new JsonObject()).thenApply(reply -> EtcdJson.read(reply, V3Api::statusOf));
     }
 
     private static Status statusOf(HttpReply reply) {
-        JsonObject answer = Json.object(reply);
-        JsonObject header = Json.inner(answer, "header");
-        long leader = Json.unsigned(answer, "leader");
-        long applied = Json.unsigned(answer, "raftAppliedIndex");
-        String alarms = Json.list(answer, "errors").toString();
+        JsonObject answer = EtcdJson.object(reply);
+        JsonObject header = EtcdJson.inner(answer, "header");
+        long leader = EtcdJson.unsigned(answer, "leader");
+        long applied = EtcdJson.unsigned(answer, "raftAppliedIndex");
+        String alarms = EtcdJson.list(answer, "errors").toString();
         return new Status(
-                ClusterId.parseDecimal(Json.text(header, "cluster_id")),
-                MemberId.parseDecimal(Json.text(header, "member_id")),
+                ClusterId.parseDecimal(EtcdJson.text(header, "cluster_id")),
+                MemberId.parseDecimal(EtcdJson.text(header, "member_id")),
                 leader == 0 ? Optional.empty() : Optional.of(new MemberId(leader)),
-                Json.truth(answer, "isLearner"),
-                Json.unsigned(answer, "raftTerm"),
+                EtcdJson.readBoolean(answer, "isLearner"),
+                EtcdJson.unsigned(answer, "raftTerm"),
                 // etcd before 3.4 does not report the applied index.
-                applied == 0 ? Json.unsigned(answer, "raftIndex") : applied,
-                Json.unsigned(header, "revision"),
+                applied == 0 ? EtcdJson.unsigned(answer, "raftIndex") : applied,
+                EtcdJson.unsigned(header, "revision"),
                 new Database(
-                        Json.unsigned(answer, "dbSize"),
-                        Json.unsigned(answer, "dbSizeInUse"),
+                        EtcdJson.unsigned(answer, "dbSize"),
+                        EtcdJson.unsigned(answer, "dbSizeInUse"),
                         alarms.contains(NO_SPACE),
                         alarms.contains(CORRUPT)));
     }
@@ -83,12 +83,12 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
             request.addProperty("linearizable", true);
         }
         return call("/cluster/member/list", request)
-                .thenApply(reply -> Json.read(reply, it -> {
-                    JsonObject answer = Json.object(it);
-                    JsonObject header = Json.inner(answer, "header");
+                .thenApply(reply -> EtcdJson.read(reply, it -> {
+                    JsonObject answer = EtcdJson.object(it);
+                    JsonObject header = EtcdJson.inner(answer, "header");
                     return new MemberList(
-                            ClusterId.parseDecimal(Json.text(header, "cluster_id")),
-                            Optional.of(MemberId.parseDecimal(Json.text(header, "member_id"))),
+                            ClusterId.parseDecimal(EtcdJson.text(header, "cluster_id")),
+                            Optional.of(MemberId.parseDecimal(EtcdJson.text(header, "member_id"))),
                             membersIn(answer),
                             linearizable);
                 }));
@@ -100,7 +100,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
             return add(add.peerUrl(), add.learner());
         }
         // etcd's paths name the changes as we do.
-        JsonObject request = change instanceof Update update ? Json.peerUrls(update.peerUrl()) : new JsonObject();
+        JsonObject request = change instanceof Update update ? EtcdJson.peerUrls(update.peerUrl()) : new JsonObject();
         request.addProperty("ID", change.changedMember().orElseThrow().toDecimal());
         return change("/cluster/member/" + change.kind(), request);
     }
@@ -110,7 +110,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
             // Older versions ignore the field and would add a voter.
             return MembersApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version());
         }
-        JsonObject request = Json.peerUrls(peerUrl);
+        JsonObject request = EtcdJson.peerUrls(peerUrl);
         if (learner) {
             request.addProperty("isLearner", true);
         }
@@ -133,9 +133,9 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         question.addProperty("action", "GET");
         return call("/maintenance/alarm", question).thenCompose(reply -> {
             CompletionStage<Void> ended = CompletableFuture.completedFuture(null);
-            for (JsonElement each : Json.list(Json.object(reply), "alarms")) {
+            for (JsonElement each : EtcdJson.list(EtcdJson.object(reply), "alarms")) {
                 JsonObject alarm = each.getAsJsonObject();
-                if (Json.text(alarm, "alarm").equals(NO_SPACE)) {
+                if (EtcdJson.text(alarm, "alarm").equals(NO_SPACE)) {
                     alarm.addProperty("action", "DEACTIVATE");
                     ended = ended.thenCompose(
                             before -> call("/maintenance/alarm", alarm).thenAccept(done -> {}));
@@ -148,7 +148,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     @Override
     public CompletionStage<LockAttempt> lock(String holder, Duration timeToLive) {
         return call("/lease/grant", withId("TTL", Long.toString(timeToLive.toSeconds())))
-                .thenApply(reply -> Json.text(Json.object(reply), "ID"))
+                .thenApply(reply -> EtcdJson.text(EtcdJson.object(reply), "ID"))
                 .thenCompose(lease -> putUnderLease(holder, lease));
     }
 
@@ -157,7 +157,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         String transaction = PUT_IF_ABSENT.formatted(base64(EtcdClient.LOCK_KEY), base64(holder), lease);
         CompletionStage<LockAttempt> put = call(
                         "/kv/txn", JsonParser.parseString(transaction).getAsJsonObject())
-                .thenApply(reply -> Json.read(reply, it -> attemptOf(it, lock)));
+                .thenApply(reply -> EtcdJson.read(reply, it -> attemptOf(it, lock)));
         return put.handle((attempt, failure) -> attempt instanceof LockAttempt.Taken
                         ? put
                         // Releases an unused lease at once.
@@ -166,14 +166,14 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     private static LockAttempt attemptOf(HttpReply reply, Lock lock) {
-        JsonObject answer = Json.object(reply);
-        if (Json.truth(answer, "succeeded")) {
+        JsonObject answer = EtcdJson.object(reply);
+        if (EtcdJson.readBoolean(answer, "succeeded")) {
             return new LockAttempt.Taken(lock);
         }
-        for (JsonElement response : Json.list(answer, "responses")) {
-            JsonObject range = Json.inner(response.getAsJsonObject(), "response_range");
-            for (JsonElement found : Json.list(range, "kvs")) {
-                byte[] holder = Base64.getDecoder().decode(Json.text(found.getAsJsonObject(), "value"));
+        for (JsonElement response : EtcdJson.list(answer, "responses")) {
+            JsonObject range = EtcdJson.inner(response.getAsJsonObject(), "response_range");
+            for (JsonElement found : EtcdJson.list(range, "kvs")) {
+                byte[] holder = Base64.getDecoder().decode(EtcdJson.text(found.getAsJsonObject(), "value"));
                 return new LockAttempt.HeldBy(new String(holder, UTF_8));
             }
         }
@@ -193,7 +193,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     private CompletionStage<List<Member>> change(String path, JsonObject request) {
         return call(path, request)
-                .thenApply(reply -> Json.read(reply, it -> membersIn(Json.object(it))))
+                .thenApply(reply -> EtcdJson.read(reply, it -> membersIn(EtcdJson.object(it))))
                 // Old versions answer without a list.
                 .thenCompose(members -> members.isEmpty()
                         ? members(false).thenApply(MemberList::members)
@@ -201,7 +201,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     private static List<Member> membersIn(JsonObject answer) {
-        return Json.members(Json.list(answer, "members"), "ID", MemberId::parseDecimal);
+        return EtcdJson.members(EtcdJson.list(answer, "members"), "ID", MemberId::parseDecimal);
     }
 
     /** Logs in or takes another token if etcd requires it, and tries again. */
@@ -243,7 +243,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         request.addProperty("name", as.username());
         request.addProperty("password", as.password());
         return post("/auth/authenticate", request, Optional.empty()).thenApply(reply -> {
-            String token = Json.text(Json.object(reply.orRefusal()), "token");
+            String token = EtcdJson.text(EtcdJson.object(reply.orRefusal()), "token");
             conversation.tokens().set(token);
             return token;
         });

@@ -21,9 +21,9 @@ record VersionReply(String text, EtcdVersion parsed, String cluster) {
         String text = reply.body();
         String cluster = "";
         if (text.stripLeading().startsWith("{")) {
-            JsonObject answer = Json.object(reply);
-            text = Json.text(answer, "etcdserver");
-            cluster = Json.text(answer, "etcdcluster");
+            JsonObject answer = EtcdJson.object(reply);
+            text = EtcdJson.text(answer, "etcdserver");
+            cluster = EtcdJson.text(answer, "etcdcluster");
         }
         Matcher matcher = FORM.matcher(text);
         if (!reply.ok() || !matcher.find()) {

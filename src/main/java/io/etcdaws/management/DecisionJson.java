@@ -6,9 +6,12 @@ import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
+import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.MoveLeadership;
 import io.etcdaws.membership.Decision.Refuse;
+import io.etcdaws.membership.Decision.SetAside;
+import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.Decision.WritePeersFile;
@@ -17,8 +20,12 @@ import io.etcdaws.reconcile.MembersJson;
 import java.util.Locale;
 
 /** A decision as JSON, for programs that read plans and the status. */
-public final class DecisionJson {
-    private DecisionJson() {}
+public final class DecisionJson implements Decision.Visitor<DecisionJson> {
+    private final JsonObject json;
+
+    private DecisionJson(JsonObject json) {
+        this.json = json;
+    }
 
     public static JsonObject of(Decision decision) {
         JsonObject json = new JsonObject();
@@ -27,31 +34,7 @@ public final class DecisionJson {
         json.addProperty("rule", decision.reason().rule().toString());
         json.addProperty("why", decision.reason().why());
         json.add("evidence", MembersJson.texts(decision.reason().evidence()));
-        if (decision instanceof WritePeersFile write) {
-            content(json, write.content());
-        } else if (decision instanceof Converged converged) {
-            content(json, converged.content());
-        } else if (decision instanceof ChangeMembership change) {
-            json.addProperty("change", change.change().toString());
-        } else if (decision instanceof MoveLeadership move) {
-            json.addProperty("to", move.to().toString());
-        } else if (decision instanceof WriteMark mark) {
-            json.addProperty("mark", mark.mark().toString());
-        } else if (decision instanceof CompleteLifecycle complete) {
-            json.addProperty("transition", Json.name(complete.transition()));
-        } else if (decision instanceof HoldLifecycle hold) {
-            json.addProperty("transition", Json.name(hold.transition()));
-            json.addProperty("waitingFor", hold.waitingFor());
-        } else if (decision instanceof LeaveToOther left) {
-            json.addProperty("change", left.change().toString());
-            json.addProperty("leftTo", left.to().toString());
-        } else if (decision instanceof Wait wait) {
-            json.addProperty("waitingFor", wait.waitingFor());
-        }
-        if (decision instanceof HoldLifecycle || decision instanceof Wait || decision instanceof Refuse) {
-            json.addProperty("wayOut", decision.wayOut());
-        }
-        return json;
+        return decision.accept(new DecisionJson(json)).json;
     }
 
     /** Such as {@code write-peers-file}. */
@@ -62,12 +45,85 @@ public final class DecisionJson {
                 .toLowerCase(Locale.ROOT);
     }
 
-    private static void content(JsonObject json, InitialCluster content) {
+    @Override
+    public DecisionJson on(WritePeersFile write) {
+        return with(write.content());
+    }
+
+    @Override
+    public DecisionJson on(KeepPeersFile keep) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(SetAside aside) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(StopEtcd stop) {
+        return this;
+    }
+
+    @Override
+    public DecisionJson on(ChangeMembership change) {
+        return with("change", change.change());
+    }
+
+    @Override
+    public DecisionJson on(Converged converged) {
+        return with(converged.content());
+    }
+
+    @Override
+    public DecisionJson on(MoveLeadership move) {
+        return with("to", move.to());
+    }
+
+    @Override
+    public DecisionJson on(WriteMark mark) {
+        return with("mark", mark.mark());
+    }
+
+    @Override
+    public DecisionJson on(CompleteLifecycle complete) {
+        return with("transition", Json.name(complete.transition()));
+    }
+
+    @Override
+    public DecisionJson on(HoldLifecycle hold) {
+        return with("transition", Json.name(hold.transition()))
+                .with("waitingFor", hold.waitingFor())
+                .with("wayOut", hold.wayOut());
+    }
+
+    @Override
+    public DecisionJson on(LeaveToOther left) {
+        return with("change", left.change()).with("leftTo", left.to());
+    }
+
+    @Override
+    public DecisionJson on(Wait wait) {
+        return with("waitingFor", wait.waitingFor()).with("wayOut", wait.wayOut());
+    }
+
+    @Override
+    public DecisionJson on(Refuse refuse) {
+        return with("wayOut", refuse.wayOut());
+    }
+
+    private DecisionJson with(String key, Object value) {
+        json.addProperty(key, value.toString());
+        return this;
+    }
+
+    private DecisionJson with(InitialCluster content) {
         json.addProperty("initialClusterState", Json.name(content.state()));
         json.add(
                 "initialCluster",
                 MembersJson.texts(content.entries().stream()
                         .map(InitialCluster.Entry::toString)
                         .toList()));
+        return this;
     }
 }

@@ -110,7 +110,7 @@ public final class ManagementServer {
                         throw new IllegalStateException(cannotListen(address, failure), failure);
                     }
                     server.binding.complete(bound);
-                    log.info("management endpoint at http://{}", spelt(server.address()));
+                    log.info("management endpoint at http://{}", formatAddress(server.address()));
                     return server;
                 });
     }
@@ -149,11 +149,11 @@ public final class ManagementServer {
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return "cannot open the management endpoint on " + spelt(address) + ": " + cause.getMessage()
+        return "cannot open the management endpoint on " + formatAddress(address) + ": " + cause.getMessage()
                 + ". Set management.address to a free host:port of this machine, or to off";
     }
 
-    private static String spelt(InetSocketAddress address) {
+    private static String formatAddress(InetSocketAddress address) {
         String host = address.getHostString();
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }

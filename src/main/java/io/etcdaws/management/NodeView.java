@@ -37,7 +37,7 @@ final class NodeView {
                 status.seenAt().map(Instant::toEpochMilli).orElse(0L),
                 answer,
                 since.toEpochMilli(),
-                status.decision().map(NodeView::detail).orElse("The first check is not finished yet."),
+                status.decision().map(NodeView::detail).orElse("The first round is not finished yet."),
                 problems(status, answer),
                 status.observation()
                         .map(seen -> Cards.of(seen, status.quota(), status.expiry()))
@@ -105,18 +105,19 @@ final class NodeView {
                 .filter(decision -> !decision.wayOut().isEmpty())
                 .ifPresent(
                         decision -> problems.add(new Problem(decision.reason().why(), decision.wayOut())));
-        // After a check that failed, this may no longer be true.
+        // After a failed round, this may no longer be true.
         status.round().flatMap(Round::observation).ifPresent(seen -> problems.addAll(unhealthyVoters(seen)));
         status.round()
                 .filter(round -> round.failed() && round.decision().isEmpty())
                 .ifPresent(round ->
-                        problems.add(new Problem("the last check failed: " + round.result(), "etcd-aws doctor")));
+                        problems.add(new Problem("the last round failed: " + round.result(), "etcd-aws doctor")));
         status.problem()
                 .ifPresent(it -> problems.add(new Problem(
                         "the new configuration is invalid, so the old one is still used: " + it, "correct it")));
         status.notice()
                 .ifPresent(it -> problems.add(new Problem(
-                        "this instance is ending: " + it.detail(), "nothing to do: its replacement joins by itself")));
+                        "this instance is terminating: " + it.detail(),
+                        "nothing to do: its replacement joins by itself")));
         return problems;
     }
 
@@ -145,6 +146,6 @@ final class NodeView {
                                 + " --no-should-decrement-desired-capacity")
                 : new Problem(
                         "this node cannot ask etcd on " + instance.id(),
-                        "open ports 2379 and 2380 between the nodes. Terminate no instance");
+                        "open ports 2379 and 2380 between the nodes. Do not terminate any instance");
     }
 }

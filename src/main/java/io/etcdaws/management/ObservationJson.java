@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.Observation;
@@ -77,7 +76,7 @@ public final class ObservationJson {
         JsonObject json = new JsonObject();
         json.addProperty("address", address.host());
         json.addProperty("state", state.getClass().getSimpleName());
-        json.addProperty("detail", Describe.state(state));
+        json.addProperty("detail", state.describe());
         if (state instanceof Serving serving) {
             json.addProperty("cluster", serving.cluster().toString());
             json.addProperty("version", serving.version());

@@ -3,7 +3,6 @@ package io.etcdaws.management;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.MoveLeadership;
-import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
@@ -12,9 +11,9 @@ import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.SeenCluster;
+import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ public final class Readiness implements Health, RoundListener {
     /** How long the result of a probe is reused. */
     static final Duration REUSED_FOR = Duration.ofSeconds(1);
 
-    private record Told(Instant nextAt, Observation observation, Optional<Decision> decision) {
+    private record LastRound(Instant nextAt, Observation observation, Optional<Decision> decision) {
         private Optional<SeenCluster> cluster() {
             return SeenCluster.in(observation);
         }
@@ -43,16 +42,16 @@ public final class Readiness implements Health, RoundListener {
 
     private record Look(Instant at, CompletionStage<PeerState> state) {}
 
-    private final SteadyClock clock;
+    private final MonotonicClock clock;
     private final Duration latest;
     private final Optional<OwnEtcd> etcd;
     private final Supplier<CompletionStage<Boolean>> peersFilePresent;
-    private volatile Optional<Told> told = Optional.empty();
+    private volatile Optional<LastRound> lastRound = Optional.empty();
     private volatile boolean leads;
     private Optional<Look> last = Optional.empty();
 
     private Readiness(
-            SteadyClock clock,
+            MonotonicClock clock,
             Duration latest,
             Optional<OwnEtcd> etcd,
             Supplier<CompletionStage<Boolean>> peersFilePresent) {
@@ -68,7 +67,7 @@ public final class Readiness implements Health, RoundListener {
      * @param latest how late the next round may end
      * @param etcd never called twice at once
      */
-    public static Readiness ofMember(SteadyClock clock, Duration latest, OwnEtcd etcd) {
+    public static Readiness ofMember(MonotonicClock clock, Duration latest, OwnEtcd etcd) {
         return new Readiness(clock, latest, Optional.of(etcd), () -> CompletableFuture.completedFuture(true));
     }
 
@@ -78,7 +77,7 @@ public final class Readiness implements Health, RoundListener {
      * @param latest how late the next round may end
      */
     public static Readiness ofProxy(
-            SteadyClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
+            MonotonicClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
         return new Readiness(clock, latest, Optional.empty(), peersFilePresent);
     }
 
@@ -92,14 +91,15 @@ public final class Readiness implements Health, RoundListener {
 
     @Override
     public void ended(Round round) {
-        told = round.observation()
-                .map(seen -> new Told(nextAt(round), seen, round.decision()))
-                .or(() -> told.map(before -> new Told(nextAt(round), before.observation(), before.decision())));
+        lastRound = round.observation()
+                .map(seen -> new LastRound(nextAt(round), seen, round.decision()))
+                .or(() ->
+                        lastRound.map(before -> new LastRound(nextAt(round), before.observation(), before.decision())));
     }
 
     @Override
     public CompletionStage<Verdict> check() {
-        Optional<Told> known = told;
+        Optional<LastRound> known = lastRound;
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(new Verdict(List.of("no round has finished yet")));
         }
@@ -107,7 +107,7 @@ public final class Readiness implements Health, RoundListener {
                 .exceptionally(failure -> new Verdict(List.of("unexpected error: " + failure)));
     }
 
-    private CompletionStage<Verdict> member(Told known, OwnEtcd own) {
+    private CompletionStage<Verdict> member(LastRound known, OwnEtcd own) {
         List<String> problems = new ArrayList<>(Health.late(known.nextAt(), clock, latest));
         leaving(known).ifPresent(problems::add);
         return look(known, own).thenApply(state -> {
@@ -117,11 +117,11 @@ public final class Readiness implements Health, RoundListener {
         });
     }
 
-    private CompletionStage<Verdict> proxy(Told known) {
+    private CompletionStage<Verdict> proxy(LastRound known) {
         List<String> problems = new ArrayList<>(Health.late(known.nextAt(), clock, latest));
         if (known.cluster().filter(SeenCluster::quorate).isEmpty()) {
-            problems.add(
-                    "no cluster had quorum at " + clock.told(known.observation().now()));
+            problems.add("no cluster had quorum at "
+                    + clock.toWallClock(known.observation().now()));
         }
         return peersFilePresent.get().thenApply(present -> {
             if (!present) {
@@ -132,7 +132,7 @@ public final class Readiness implements Health, RoundListener {
     }
 
     /** An at-risk node that only transfers its leadership is not leaving. */
-    private static Optional<String> leaving(Told known) {
+    private static Optional<String> leaving(LastRound known) {
         Observation seen = known.observation();
         Optional<String> lifecycle = seen.group()
                 .find(seen.self().id())
@@ -151,7 +151,7 @@ public final class Readiness implements Health, RoundListener {
         return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
     }
 
-    private synchronized CompletionStage<PeerState> look(Told known, OwnEtcd own) {
+    private synchronized CompletionStage<PeerState> look(LastRound known, OwnEtcd own) {
         Instant now = clock.instant();
         boolean fresh = last.filter(it -> !it.state().toCompletableFuture().isDone()
                         || Duration.between(it.at(), now).compareTo(REUSED_FOR) < 0)
@@ -162,7 +162,7 @@ public final class Readiness implements Health, RoundListener {
         return last.orElseThrow().state();
     }
 
-    private static CompletionStage<PeerState> probe(Told known, OwnEtcd own) {
+    private static CompletionStage<PeerState> probe(LastRound known, OwnEtcd own) {
         try {
             return own.probe(known.observation().self().address())
                     .exceptionally(failure -> new Silent("unexpected error: " + failure));
@@ -172,15 +172,15 @@ public final class Readiness implements Health, RoundListener {
     }
 
     /** Quorum comes from this fresh probe; which cluster this node belongs to comes from the last round. */
-    private Optional<String> ofEtcd(PeerState state, Told known) {
-        String says = "this node " + Describe.state(state);
+    private Optional<String> ofEtcd(PeerState state, LastRound known) {
+        String says = "this node " + state.describe();
         if (!(state instanceof Serving serving) || !serving.healthy() || serving.learner()) {
             return Optional.of(says);
         }
         Optional<ClusterId> ours = known.cluster().map(seen -> seen.view().id());
         if (ours.isEmpty()) {
             return Optional.of(says + ", but no single cluster was seen at "
-                    + clock.told(known.observation().now()));
+                    + clock.toWallClock(known.observation().now()));
         }
         return ours.get().equals(serving.cluster())
                 ? Optional.empty()

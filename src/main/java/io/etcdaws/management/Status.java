@@ -9,9 +9,9 @@ import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.reconcile.Audit;
+import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.SteadyClock;
 import io.etcdaws.view.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,7 +82,7 @@ public final class Status implements RoundListener {
         }
     }
 
-    private final SteadyClock clock;
+    private final MonotonicClock clock;
     private final String version;
     private final Role role;
     private final Instant startedAt;
@@ -102,12 +102,12 @@ public final class Status implements RoundListener {
     /** An answer for the page. */
     private record Shown(long after, String json) {}
 
-    public Status(SteadyClock clock, String version, Role role) {
+    public Status(MonotonicClock clock, String version, Role role) {
         this.clock = clock;
         this.version = version;
         this.role = role;
         this.startedAt = clock.instant();
-        this.timeline = new Timeline(clock.told(startedAt));
+        this.timeline = new Timeline(clock.toWallClock(startedAt));
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class Status implements RoundListener {
             conditions = round.conditions();
         }
         remember(history, Past.of(round));
-        timeline.ended(round, clock.told(clock.instant()));
+        timeline.ended(round, clock.toWallClock(clock.instant()));
         shown = Optional.empty();
     }
 
@@ -137,7 +137,7 @@ public final class Status implements RoundListener {
     /** Updates the state of the backups. */
     public synchronized void backups(Backups known) {
         backups = Optional.of(known);
-        timeline.backups(known, clock.told(clock.instant()));
+        timeline.backups(known, clock.toWallClock(clock.instant()));
     }
 
     /** How large etcd's databases may become, in bytes. */
@@ -161,7 +161,7 @@ public final class Status implements RoundListener {
         return new Snapshot(
                 last,
                 observation,
-                observation.map(seen -> clock.told(seen.now())),
+                observation.map(seen -> clock.toWallClock(seen.now())),
                 decision,
                 Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream())
                         .toList(),
@@ -190,10 +190,10 @@ public final class Status implements RoundListener {
 
     public synchronized String toJson() {
         Snapshot seen = snapshot();
-        Instant now = clock.told(clock.instant());
+        Instant now = clock.toWallClock(clock.instant());
         JsonObject json = new JsonObject();
         json.addProperty("now", now.toString());
-        json.addProperty("startedAt", clock.told(startedAt).toString());
+        json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
         json.addProperty("version", version);
         json.addProperty("role", Json.name(role));
         problem.ifPresent(it -> json.addProperty("configurationProblem", it));
@@ -222,12 +222,13 @@ public final class Status implements RoundListener {
     private JsonObject round(Round round) {
         JsonObject json = Json.tree(told(Past.of(round))).getAsJsonObject();
         json.addProperty(
-                "nextAt", clock.told(round.endedAt().plus(round.nextIn())).toString());
+                "nextAt",
+                clock.toWallClock(round.endedAt().plus(round.nextIn())).toString());
         return json;
     }
 
     /** The same by the machine's clock, as it is set now. */
     private Past told(Past past) {
-        return past.startingAt(clock.told(past.startedAt()));
+        return past.startingAt(clock.toWallClock(past.startedAt()));
     }
 }

@@ -43,9 +43,9 @@ final class Timeline {
         return journal.after(id);
     }
 
-    /** The cluster's health. After a check that failed, the last one may not be true any more. */
+    /** The cluster's health. After a failed round, the last one may not be true any more. */
     Answer answer() {
-        return unknownSince.isEmpty() ? answer : new Answer(Mood.BUSY, "Unknown: the last check failed");
+        return unknownSince.isEmpty() ? answer : new Answer(Mood.BUSY, "Unknown: the last round failed");
     }
 
     /** Since when the answer has been the same. */
@@ -64,7 +64,7 @@ final class Timeline {
         unknownSince = known ? Optional.empty() : unknownSince.or(() -> Optional.of(now));
         round.decision().ifPresent(made -> decided(made.summary(), made.reason(), now));
         if (round.decision().isEmpty() && round.failed()) {
-            followDecision(round.result(), round.result(), "", List.of("this check ended without a decision"), now);
+            followDecision(round.result(), round.result(), "", List.of("this round ended without a decision"), now);
         }
         followConditions(conditions, round.conditions(), now);
         conditions = round.conditions();
@@ -160,7 +160,7 @@ final class Timeline {
         before.stream()
                 .filter(condition -> !found.contains(condition))
                 .forEach(condition ->
-                        add(now, Topic.ALERT, "solved: " + condition.message(), "this check no longer found it"));
+                        add(now, Topic.ALERT, "solved: " + condition.message(), "this round no longer found it"));
     }
 
     private void alert(Condition condition, Instant now) {

@@ -58,7 +58,7 @@ public record Backups(Optional<String> location, Optional<SnapshotId> newest, Op
                 .orElse("there is no snapshot yet");
         return new Condition(
                 Kind.BACKUPS_FAILING,
-                "backups are failing, and " + since + ": " + problem.orElse("no node saves any"),
+                "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
                 problem.isPresent()
                         ? "correct this, then run etcd-aws snapshot save"
                         : "look for the reason in the logs of the other nodes");

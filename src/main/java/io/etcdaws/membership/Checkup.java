@@ -62,10 +62,10 @@ public final class Checkup {
     /** All checks, at least one line for each. */
     public static List<Check> of(Observation seen, Policy policy, Facts facts) {
         Checkup checkup = new Checkup(seen, policy, facts);
-        checkup.aws();
-        checkup.nodes();
-        checkup.machine();
-        checkup.data();
+        checkup.checkAws();
+        checkup.checkNodes();
+        checkup.checkMachine();
+        checkup.checkData();
         return checkup.checks;
     }
 
@@ -96,7 +96,7 @@ public final class Checkup {
         };
     }
 
-    private void aws() {
+    private void checkAws() {
         end("metadata", "this is " + seen.self().id() + " at " + seen.self().address());
         Group group = seen.group();
         if (group.expected().size() != group.desiredCapacity()) {
@@ -112,7 +112,7 @@ public final class Checkup {
         facts.denied()
                 .ifPresent(why ->
                         fail("permissions", why, "allow it in the role of the instances; see scripts/iam-policy"));
-        end("permissions", "AWS allows what was tried");
+        end("permissions", "AWS allowed all tested calls");
         if (group.clusterMark().isEmpty()) {
             fail(
                     "mark",
@@ -129,14 +129,14 @@ public final class Checkup {
                 seen.group().name() + " has no lifecycle hook " + hook
                         + (launching
                                 ? ", so it does not wait until a new node is ready"
-                                : ", so instances end before their members have left"),
+                                : ", so instances are terminated before their members have left"),
                 "if all nodes run periodic mode: aws autoscaling put-lifecycle-hook --auto-scaling-group-name "
                         + seen.group().name() + " --lifecycle-hook-name " + hook
                         + " --lifecycle-transition autoscaling:EC2_INSTANCE_" + transition + " --heartbeat-timeout "
                         + (launching ? 1200 : 300));
     }
 
-    private void nodes() {
+    private void checkNodes() {
         for (Instance instance : seen.group().expected()) {
             PeerState state = instance.address().map(seen.peers()::get).orElse(PeerState.Silent.NOT_ASKED);
             if (state instanceof Serving serving) {
@@ -155,7 +155,7 @@ public final class Checkup {
             } else {
                 fail(
                         "nodes",
-                        instance.id() + " " + Describe.state(state),
+                        instance.id() + " " + state.describe(),
                         state instanceof NotServing
                                 ? "on that node, see: journalctl -u etcd -u etcd-aws"
                                 : "open ports 2379 and 2380 between the nodes; on that node, see: journalctl -u etcd");
@@ -169,7 +169,7 @@ public final class Checkup {
                     "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest");
         }
         end("cluster", "it has quorum");
-        versions();
+        checkVersions();
     }
 
     /** Whether both run, but cannot reach each other. */
@@ -182,7 +182,7 @@ public final class Checkup {
                         .contains(other.id());
     }
 
-    private void versions() {
+    private void checkVersions() {
         List<String> versions = seen.peers().values().stream()
                 .flatMap(state -> state instanceof Serving serving ? Stream.of(serving.version()) : Stream.empty())
                 .distinct()
@@ -192,19 +192,22 @@ public final class Checkup {
                 .filter(version -> !Defragmentation.isSafe(version))
                 .forEach(version -> fail(
                         "versions",
-                        "etcd " + version + " can corrupt its data while it is defragmented, so this is not done",
+                        "etcd " + version
+                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
                         "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
         end("versions", "etcd " + String.join(", ", versions));
     }
 
-    private void machine() {
+    private void checkMachine() {
         facts.clockOff()
                 .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
                 .ifPresent(off -> fail(
                         "clock",
-                        "this node's clock is " + Describe.duration(off.abs()) + " from another node's",
+                        "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
                         "start a time service on all nodes: systemctl enable --now chronyd"));
-        end("clock", facts.clockOff().isPresent() ? "it agrees with another node's" : "no other node told its time");
+        end(
+                "clock",
+                facts.clockOff().isPresent() ? "it agrees with another node's" : "no other node reported its time");
         facts.certificates()
                 .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
                         .ifPresent(expires -> fail("certificates", expires.message(), expires.wayOut())));
@@ -222,12 +225,12 @@ public final class Checkup {
                     "see \"The disk is slow\" in the documentation");
         }
         if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
-            fail("disk", "etcd does not tell how long its writes take", "let this node read /metrics of its etcd");
+            fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
         }
         end("disk", "it is fast enough and has space");
     }
 
-    private void data() {
+    private void checkData() {
         Optional<DataDirectory.Identity> onDisk = seen.dataDirectory().identity();
         Optional<InstanceId> copied =
                 seen.dataDirectory().copiedFrom(seen.self().id());
@@ -243,10 +246,10 @@ public final class Checkup {
             fail("data", "etcd on this node uses other data", "set etcd.data-dir to the directory that etcd uses");
         }
         end("data", "this node has " + Describe.data(seen.dataDirectory()));
-        database();
+        checkDatabase();
         Backups backups = facts.backups();
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
-            fail("snapshots", "there is none of this cluster yet", "etcd-aws snapshot save");
+            fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
         }
         end(
                 "snapshots",
@@ -269,7 +272,7 @@ public final class Checkup {
                         .orElse("none is due yet"));
     }
 
-    private void database() {
+    private void checkDatabase() {
         long largest = seen.peers().values().stream()
                 .mapToLong(state ->
                         state instanceof Serving serving ? serving.database().size() : 0)

@@ -31,7 +31,7 @@ public final class Conditions {
     /** All conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
     public static List<Condition> of(Observation observation, Policy policy) {
         Conditions conditions = new Conditions(observation);
-        conditions.severalClusters();
+        conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
             conditions.ofMember();
         }
@@ -51,32 +51,32 @@ public final class Conditions {
     }
 
     private void ofMember() {
-        fewZones();
-        voidBootstrap();
+        checkFewZones();
+        checkVoidBootstrap();
         markRefused();
-        etcdHangs();
+        checkEtcdHangs();
         boolean corrupt = observation.peers().values().stream()
                 .anyMatch(state ->
                         state instanceof Serving serving && serving.database().corrupt());
         if (corrupt) {
             // All members then count as not healthy.
-            corrupt();
+            reportCorruption();
             return;
         }
         if (ClusterFinder.find(observation) instanceof Quorate quorate) {
             ClusterView view = quorate.view();
-            view.members().forEach(member -> strangers(member, view));
-            versionSkew(view);
-            noSpace(view);
-            evenVoters(view);
+            view.members().forEach(member -> checkForeignMember(member, view));
+            checkVersionSkew(view);
+            checkNoSpace(view);
+            checkEvenVoters(view);
             markDiffers(view);
         } else if (ClusterFinder.find(observation) instanceof WithoutQuorum without) {
-            noQuorum(without.view());
+            checkNoQuorum(without.view());
             movedWithoutQuorum(without.view());
         }
     }
 
-    private void etcdHangs() {
+    private void checkEtcdHangs() {
         if (observation.ownEtcdHangs()) {
             add(
                     Kind.ETCD_HANGS,
@@ -85,16 +85,15 @@ public final class Conditions {
         }
     }
 
-    private void corrupt() {
+    private void reportCorruption() {
         add(
                 Kind.CORRUPT,
                 "etcd refuses writes, because it has found that the data of a member differs from that of the others",
                 "save a snapshot of each member, and compare them: etcdctl endpoint hashkv --cluster. If one differs from most others,"
-                        + " remove it (etcdctl member remove ID). Then run etcdctl alarm disarm: it joins again with a copy of their"
-                        + " data. Restore no snapshot");
+                        + " remove it (etcdctl member remove ID). Then run etcdctl alarm disarm. The removed node joins again and copies the data. Do not restore a snapshot");
     }
 
-    private void noQuorum(ClusterView view) {
+    private void checkNoQuorum(ClusterView view) {
         List<Member> missing = view.voters().stream()
                 .filter(voter -> Removal.dark(voter, view))
                 .toList();
@@ -120,7 +119,7 @@ public final class Conditions {
                     missing.isEmpty()
                             ? "check that the members can reach each other on their peer port"
                             : "bring back " + names(missing)
-                                    + ": start etcd there (systemctl start etcd), or repair the network. Terminate no instance");
+                                    + ": start etcd there (systemctl start etcd), or repair the network. Do not terminate any instance");
         }
     }
 
@@ -147,7 +146,7 @@ public final class Conditions {
         return clusters.stream().map(ClusterId::toString).sorted().collect(Collectors.joining(", "));
     }
 
-    private void severalClusters() {
+    private void checkSeveralClusters() {
         Set<ClusterId> clusters = observation.group().clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(
@@ -161,7 +160,7 @@ public final class Conditions {
      * Reports an etcd that waits for a first quorum that can no longer come: the others formed another cluster, or too
      * few are left.
      */
-    private void voidBootstrap() {
+    private void checkVoidBootstrap() {
         if (!(observation.ownEtcd() instanceof PeerState.Forming own)) {
             return;
         }
@@ -203,7 +202,7 @@ public final class Conditions {
                 .flatMap(Instance::address);
     }
 
-    private void strangers(Member member, ClusterView view) {
+    private void checkForeignMember(Member member, ClusterView view) {
         Optional<Sighting> sighting = observation.sightingOf(member);
         if (sighting.filter(known -> Removal.foreign(member, known)).isPresent()) {
             add(
@@ -229,7 +228,7 @@ public final class Conditions {
     }
 
     /** Only an operator knows which data may be deleted. */
-    private void noSpace(ClusterView view) {
+    private void checkNoSpace(ClusterView view) {
         if (view.noSpace()) {
             add(
                     Kind.NO_SPACE,
@@ -241,7 +240,7 @@ public final class Conditions {
     }
 
     /** etcd supports two consecutive minor versions in one cluster. */
-    private void versionSkew(ClusterView view) {
+    private void checkVersionSkew(ClusterView view) {
         TreeMap<EtcdVersion, String> versions =
                 new TreeMap<>(Comparator.comparing(EtcdVersion::major).thenComparing(EtcdVersion::minor));
         for (Member member : view.members()) {
@@ -270,7 +269,7 @@ public final class Conditions {
                 : oldest.equals(new EtcdVersion(2, 3)) && newest.equals(new EtcdVersion(3, 0));
     }
 
-    private void fewZones() {
+    private void checkFewZones() {
         List<Instance> expected = observation.group().expected();
         Set<String> zones = expected.stream().map(Instance::zone).collect(Collectors.toCollection(TreeSet::new));
         if (expected.size() > 1 && zones.size() < 2) {
@@ -285,7 +284,7 @@ public final class Conditions {
         }
     }
 
-    private void evenVoters(ClusterView view) {
+    private void checkEvenVoters(ClusterView view) {
         int voters = view.voters().size();
         if (voters % 2 == 0 && asTheGroupWants(view)) {
             add(

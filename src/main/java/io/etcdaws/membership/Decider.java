@@ -36,28 +36,28 @@ public final class Decider {
     public static Decision decide(Observation observation, Policy policy) {
         Decider decider = new Decider(observation, policy);
         Found found = ClusterFinder.find(observation);
-        return policy.role() == Role.PROXY ? decider.proxy(found) : decider.member(found);
+        return policy.role() == Role.PROXY ? decider.followMembers(found) : decider.decideForMember(found);
     }
 
-    private Decision member(Found found) {
+    private Decision decideForMember(Found found) {
         return Restoring.decide(found, observation, policy)
-                .or(() -> Leaving.ending(found, observation, policy))
-                .or(() -> Restart.withoutLog(observation.dataDirectory()))
-                .or(() -> Restart.copied(observation))
-                .or(() -> Restart.twin(observation, policy))
+                .or(() -> Leaving.decideIfTerminating(found, observation, policy))
+                .or(() -> Restart.refuseDataWithoutLog(observation.dataDirectory()))
+                .or(() -> Restart.refuseCopiedData(observation))
+                .or(() -> Restart.stopDuplicateMember(observation, policy))
                 .or(() -> OldData.decide(found, observation, policy))
-                .or(() -> twoServing(found))
+                .or(() -> refuseSeveralClusters(found))
                 .or(() -> GroupLoss.decide(observation, policy))
-                .or(this::warmed)
-                .orElseGet(() -> goOn(found));
+                .or(this::completeWarmPoolLaunch)
+                .orElseGet(() -> decideByClusterState(found));
     }
 
-    private Optional<Decision> twoServing(Found found) {
+    private Optional<Decision> refuseSeveralClusters(Found found) {
         return found instanceof Several several && several.serving() ? Optional.of(several(several)) : Optional.empty();
     }
 
     /** Completes the launch hook of a new instance in the warm pool, because it only joins when it leaves the pool. */
-    private Optional<Decision> warmed() {
+    private Optional<Decision> completeWarmPoolLaunch() {
         boolean isNew = !observation.dataDirectory().holdsData();
         if (policy.periodic().isEmpty() || !isNew || observation.continuity().lifecycleHandled()) {
             return Optional.empty();
@@ -75,15 +75,16 @@ public final class Decider {
     }
 
     /** Decides for a node that is not terminating, after the group's answer was confirmed. */
-    private Decision goOn(Found found) {
+    private Decision decideByClusterState(Found found) {
         if (found instanceof Several several) {
             return several(several);
         }
         if (found instanceof Quorate quorate) {
-            return Leaving.atRisk(quorate.view(), observation, policy).orElseGet(() -> withQuorum(quorate.view()));
+            return Leaving.decideIfAtRisk(quorate.view(), observation, policy)
+                    .orElseGet(() -> withQuorum(quorate.view()));
         }
         if (found instanceof Disagreeing disagreeing) {
-            return disagreeing(disagreeing);
+            return waitForReliableList(disagreeing);
         }
         if (found instanceof WithoutQuorum without) {
             return withoutQuorum(without.view());
@@ -102,9 +103,9 @@ public final class Decider {
                     : Joining.decide(view, observation, policy);
         }
         if (!own.get().started() && !hasDataOf(own.get())) {
-            return listedNeverStarted(own.get(), view);
+            return startAsAddedMember(own.get(), view);
         }
-        return observation.dataDirectory().isEmpty() ? replace(own.get(), view) : started(own.get(), view);
+        return observation.dataDirectory().isEmpty() ? replace(own.get(), view) : continueAsMember(own.get(), view);
     }
 
     private boolean belongsElsewhere(ClusterView view) {
@@ -123,7 +124,7 @@ public final class Decider {
                 .isPresent();
     }
 
-    private Decision started(Member own, ClusterView view) {
+    private Decision continueAsMember(Member own, ClusterView view) {
         WritePeersFile file = fileOfMember(own, view);
         return policy.periodic()
                 .filter(periodic -> observation.continuity().settled() && view.healthy(own))
@@ -156,7 +157,9 @@ public final class Decider {
                     new Reason(
                             Rule.REPLACE_LOST_DISK,
                             lost + ", and etcd may still run here",
-                            List.of(Describe.state(here), own.details() + " " + Describe.state(view.stateOf(own)))));
+                            List.of(
+                                    here.describe(),
+                                    own.details() + " " + view.stateOf(own).describe())));
         }
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isPresent()) {
@@ -180,14 +183,14 @@ public final class Decider {
         return !(here instanceof NotServing);
     }
 
-    private Decision listedNeverStarted(Member own, ClusterView view) {
+    private Decision startAsAddedMember(Member own, ClusterView view) {
         return ofAnother(own, view).orElseGet(() -> fileOfListed(own, view));
     }
 
     /** Waits if the data may belong to another member: etcd would continue as that one and ignore the peers file. */
     private Optional<Decision> ofAnother(Member own, ClusterView view) {
         PeerState here = observation.peers().getOrDefault(observation.self().address(), new NotServing());
-        List<String> evidence = List.of("listed as " + own.details(), Describe.state(here));
+        List<String> evidence = List.of("listed as " + own.details(), here.describe());
         if (ClusterFinder.waitsFor(here).filter(id -> !id.equals(view.id())).isPresent()) {
             return Optional.of(Wait.untilSafe(
                     "etcd on this node to stop",
@@ -253,7 +256,8 @@ public final class Decider {
                                         + " with the wrong id and stop",
                                 List.of(
                                         "listed as " + own.details(),
-                                        member.details() + " " + Describe.state(view.stateOf(member))))));
+                                        member.details() + " "
+                                                + view.stateOf(member).describe()))));
     }
 
     private Decision restart(String why) {
@@ -267,7 +271,7 @@ public final class Decider {
         Optional<Member> own = Self.in(view, observation);
         // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
         if (own.isPresent() && !own.get().started() && !Self.isElsewhere(own.get(), observation)) {
-            return listedNeverStarted(own.get(), view);
+            return startAsAddedMember(own.get(), view);
         }
         boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
         if (own.isPresent() && mayHoldData) {
@@ -279,10 +283,10 @@ public final class Decider {
                             "this node is a member of a cluster that has no quorum until more members start",
                             List.of("listed as " + own.get().details())));
         }
-        return noQuorum(view, own);
+        return waitForQuorum(view, own);
     }
 
-    private Decision noQuorum(ClusterView view, Optional<Member> own) {
+    private Decision waitForQuorum(ClusterView view, Optional<Member> own) {
         boolean unseenData = own.isPresent() && observation.dataDirectory().isUnknown();
         String wayOut = "start enough of its members. If they are gone for good, restore a snapshot into a new cluster"
                 + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
@@ -295,7 +299,7 @@ public final class Decider {
                         Describe.members(view)));
     }
 
-    private Decision disagreeing(Disagreeing found) {
+    private Decision waitForReliableList(Disagreeing found) {
         if (observation.dataDirectory().holdsData()) {
             return restart("no reliable member list was found");
         }
@@ -322,7 +326,7 @@ public final class Decider {
         return found.serving() ? new Refuse(wayOut, reason) : Wait.untilSafe("one cluster with quorum", wayOut, reason);
     }
 
-    private Decision proxy(Found found) {
+    private Decision followMembers(Found found) {
         if (found instanceof Several several) {
             return several(several);
         }

@@ -13,32 +13,6 @@ import java.util.stream.Collectors;
 public final class Describe {
     private Describe() {}
 
-    /** The answer of a peer's etcd. */
-    public static String state(PeerState state) {
-        if (state instanceof PeerState.Serving serving) {
-            return "serves cluster " + serving.cluster() + " (etcd " + serving.version()
-                    + (serving.learner() ? ", learner" : "")
-                    + (serving.leads() ? ", leader" : "")
-                    + (serving.leader().isEmpty() ? ", sees no leader" : "")
-                    + (serving.healthy() ? "" : ", no quorum") + ")";
-        }
-        if (state instanceof PeerState.Forming forming) {
-            return "is forming cluster " + forming.cluster() + " with " + urls(forming.members());
-        }
-        if (state instanceof PeerState.HoldsData data) {
-            return "has data of cluster " + data.cluster() + " and waits for a quorum";
-        }
-        if (state instanceof PeerState.Silent silent) {
-            return silent.equals(PeerState.Silent.NOT_ASKED)
-                    ? "was not probed"
-                    : "does not answer (" + silent.detail() + ")";
-        }
-        if (state instanceof PeerState.Rejected rejected) {
-            return "does not accept this node's requests: " + rejected.detail();
-        }
-        return "does not run etcd";
-    }
-
     /** What EC2 says about the instance of a member. */
     public static String sighting(Sighting sighting) {
         String instance = sighting.instance().map(InstanceId::toString).orElse("its instance");
@@ -65,15 +39,23 @@ public final class Describe {
     static List<String> peers(Observation observation) {
         return observation.peers().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(peer -> peer.getKey() + " " + state(peer.getValue()))
+                .map(peer -> peer.getKey() + " " + peer.getValue().describe())
                 .toList();
     }
 
     /** Each member with what was seen of it. */
     static List<String> members(ClusterView view) {
         return view.members().stream()
-                .map(member -> member.details() + " " + state(view.stateOf(member)))
+                .map(member -> member.details() + " " + view.stateOf(member).describe())
                 .toList();
+    }
+
+    /** Names the voters that do not count for the quorum; appended to a reason. */
+    static String missingVoters(List<Member> voters, ClusterView view) {
+        return voters.stream()
+                .filter(voter -> !view.inReach(voter))
+                .map(voter -> "; " + voter + (view.healthy(voter) ? " has a wrong peer URL" : " is not healthy"))
+                .collect(Collectors.joining());
     }
 
     /** One line for the group, for each instance, for each other peer, and for this node's disk. */
@@ -88,7 +70,7 @@ public final class Describe {
             String etcd = instance.address()
                     .filter(told::add)
                     .map(address -> observation.peers().get(address))
-                    .map(state -> " " + state(state))
+                    .map(state -> " " + state.describe())
                     .orElse("");
             String self = instance.id().equals(observation.self().id()) ? " (this node)" : "";
             lines.add(instance(instance) + self + etcd);
@@ -96,7 +78,8 @@ public final class Describe {
         observation.peers().entrySet().stream()
                 .filter(peer -> !told.contains(peer.getKey()))
                 .sorted(Map.Entry.comparingByKey())
-                .forEach(peer -> lines.add(peer.getKey() + " (not in the group) " + state(peer.getValue())));
+                .forEach(peer -> lines.add(
+                        peer.getKey() + " (not in the group) " + peer.getValue().describe()));
         lines.add("this node has " + data(observation.dataDirectory())
                 + (observation.peersFilePresent() ? " and a peers file" : " and no peers file yet"));
         return lines;

@@ -47,14 +47,14 @@ final class Forming {
     static Decision decide(Observation observation, Policy policy) {
         Forming forming = new Forming(observation, policy);
         return forming.unseenData()
-                .or(() -> Standing.ofSelf(observation, Rule.FORM_NEW_CLUSTER))
+                .or(() -> GroupAdmission.ofSelf(observation, Rule.FORM_NEW_CLUSTER))
                 .or(forming::fence)
                 .or(forming::underWay)
-                .or(forming::unknownPeers)
-                .or(forming::leavingInstances)
-                .or(forming::incompleteGroup)
-                .or(forming::unclearAddresses)
-                .or(forming::unstableGroup)
+                .or(forming::waitForUnknownPeers)
+                .or(forming::waitForLeavingInstances)
+                .or(forming::waitForCompleteGroup)
+                .or(forming::waitForAddresses)
+                .or(forming::waitForStableGroup)
                 .or(forming::replacement)
                 .orElseGet(forming::form);
     }
@@ -69,7 +69,8 @@ final class Forming {
         if (forming.isEmpty()) {
             return Optional.empty();
         }
-        List<String> evidence = forming.stream().map(Describe::state).distinct().toList();
+        List<String> evidence =
+                forming.stream().map(PeerState::describe).distinct().toList();
         if (forming.stream().map(PeerState.Forming::cluster).distinct().count() > 1) {
             return Optional.of(Wait.untilSafe(
                     "all nodes to form the same cluster",
@@ -203,7 +204,7 @@ final class Forming {
                         evidence));
     }
 
-    private Optional<Decision> unknownPeers() {
+    private Optional<Decision> waitForUnknownPeers() {
         List<String> rejecting = new ArrayList<>();
         List<String> unclear = new ArrayList<>();
         for (Instance instance : observation.group().mayHoldData()) {
@@ -215,7 +216,7 @@ final class Forming {
                     && isGivenUp(forming.cluster().toString());
             if (!(state instanceof NotServing) && !waitsForGivenUp) {
                 (state instanceof Rejected ? rejecting : unclear)
-                        .add(Describe.instance(instance) + " " + Describe.state(state));
+                        .add(Describe.instance(instance) + " " + state.describe());
             }
         }
         // Instances outside the group may be silent, but an answer comes from a running etcd.
@@ -245,7 +246,7 @@ final class Forming {
      * Waits for instances that are leaving: while the group has no mark, they may have the data of a cluster that has
      * only just formed. Those without data terminate at once, unless etcd-aws cannot see that they have none.
      */
-    private Optional<Decision> leavingInstances() {
+    private Optional<Decision> waitForLeavingInstances() {
         List<String> leaving = observation.group().instances().stream()
                 .filter(Instance::isLeaving)
                 .map(Describe::instance)
@@ -261,7 +262,7 @@ final class Forming {
                                 leaving)));
     }
 
-    private Optional<Decision> incompleteGroup() {
+    private Optional<Decision> waitForCompleteGroup() {
         List<Instance> expected = observation.group().expected();
         int desired = observation.group().desiredCapacity();
         List<String> evidence = expected.stream().map(Describe::instance).toList();
@@ -294,7 +295,7 @@ final class Forming {
                                 evidence)));
     }
 
-    private Optional<Decision> unclearAddresses() {
+    private Optional<Decision> waitForAddresses() {
         List<Instance> expected = observation.group().expected();
         Node self = observation.self();
         boolean agreed = expected.stream()
@@ -312,7 +313,7 @@ final class Forming {
                                 expected.stream().map(Describe::instance).toList())));
     }
 
-    private Optional<Decision> unstableGroup() {
+    private Optional<Decision> waitForStableGroup() {
         boolean stable =
                 observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;
         return stable
@@ -331,7 +332,7 @@ final class Forming {
                 .map(instance -> Describe.instance(instance) + " "
                         + instance.address()
                                 .map(observation.peers()::get)
-                                .map(Describe::state)
+                                .map(PeerState::describe)
                                 .orElse("was not probed"))
                 .toList();
         return new WritePeersFile(

@@ -59,7 +59,7 @@ final class Joining {
                     reason("the cluster does not list this node, and the member id of the data on its disk cannot be"
                             + " read")));
         }
-        return Standing.ofSelf(observation, Rule.JOIN_CLUSTER)
+        return GroupAdmission.ofSelf(observation, Rule.JOIN_CLUSTER)
                 .or(() -> Leaving.notNeeded(view, observation))
                 .or(this::ownEtcd)
                 .or(this::otherCluster)
@@ -76,7 +76,7 @@ final class Joining {
                         new Reason(
                                 Rule.JOIN_CLUSTER,
                                 "the cluster does not list this node, but another etcd already runs here",
-                                List.of(Describe.state(here)))));
+                                List.of(here.describe()))));
     }
 
     /** The cluster with quorum may have been started by mistake. */
@@ -177,7 +177,7 @@ final class Joining {
                     "more healthy voters",
                     reason("with one more voter the cluster needs "
                             + ClusterView.quorumOf(view.voters().size() + 1) + " healthy voters and has "
-                            + view.healthyVoters()));
+                            + view.healthyVoters() + Describe.missingVoters(view.voters(), view)));
         }
         if (learnersKnown()) {
             return addAsLearner("a second voter would stop a cluster of one until its etcd runs");

@@ -56,7 +56,7 @@ public final class Leaving {
     }
 
     /** The decision of a terminating node; empty for other nodes. */
-    static Optional<Decision> ending(Found found, Observation observation, Policy policy) {
+    static Optional<Decision> decideIfTerminating(Found found, Observation observation, Policy policy) {
         return noticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
                 .map(leaving -> leaving.end(found));
@@ -82,7 +82,7 @@ public final class Leaving {
     }
 
     /** The decision of a node that EC2 may terminate soon; empty if there is nothing to do. */
-    static Optional<Decision> atRisk(ClusterView view, Observation observation, Policy policy) {
+    static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, Policy policy) {
         return noticed(observation, policy)
                 .filter(leaving -> !leaving.notice.isCertain())
                 .flatMap(leaving -> leaving.giveWay(view));
@@ -101,7 +101,7 @@ public final class Leaving {
                         "EC2 to terminate this instance",
                         new Reason(
                                 Rule.LEAVE_CLUSTER,
-                                "EC2 may end this instance soon, and the group has enough voters without it",
+                                "EC2 may terminate this instance soon, and the group has enough voters without it",
                                 List.of(notice.evidence()))));
     }
 
@@ -115,8 +115,9 @@ public final class Leaving {
 
     private Decision end(Found found) {
         if (observation.group().desiredCapacity() == 0) {
-            return gone("the group's desired capacity is 0, so the whole cluster is being shut down; members and data"
-                    + " stay as they are");
+            return allowTermination(
+                    "the group's desired capacity is 0, so the whole cluster is being shut down; members and data"
+                            + " stay as they are");
         }
         if (found instanceof Quorate quorate) {
             // A node with a copy must not remove the member that serves with the original.
@@ -126,13 +127,14 @@ public final class Leaving {
                 return leave(own.get(), quorate.view());
             }
             if (!mayBeNeededBeside(quorate.view())) {
-                return gone("this node is not a member of the cluster");
+                return allowTermination("this node is not a member of the cluster");
             }
         }
         if (isNoMember(found) && !mayHoldData() && noEtcdHere()) {
-            return gone("this node has no data, and is not a member of a cluster");
+            return allowTermination("this node has no data, and is not a member of a cluster");
         }
-        boolean mayStart = Restart.withoutLog(observation.dataDirectory()).isEmpty();
+        boolean mayStart =
+                Restart.refuseDataWithoutLog(observation.dataDirectory()).isEmpty();
         if (mayHoldData() && mayStart && !observation.continuity().settled()) {
             return Restart.decide("this instance is terminating, but a quorum may need its data", observation, policy);
         }
@@ -197,7 +199,7 @@ public final class Leaving {
                                     + " one"));
         }
         // A terminating node would only transfer it back.
-        return heir(
+        return chooseNextLeader(
                         own,
                         view,
                         voter -> observation
@@ -230,18 +232,21 @@ public final class Leaving {
         boolean spare = isSpare(own, view, observation);
         if (own.isEmpty()) {
             return spare
-                    ? Optional.of(gone("EC2 may end this instance soon, and the group has enough voters without it"))
+                    ? Optional.of(allowTermination(
+                            "EC2 may terminate this instance soon, and the group has enough voters without it"))
                     : Optional.empty();
         }
         if (spare && Removal.guardQuorum(own.get(), view).isEmpty()) {
             return Optional.of(removal(
-                    own.get(), view, "EC2 may end this instance soon, and the group has enough voters without it"));
+                    own.get(),
+                    view,
+                    "EC2 may terminate this instance soon, and the group has enough voters without it"));
         }
         // Only once: otherwise at-risk nodes would keep swapping leadership.
-        return heir(own.get(), view, voter -> expected(voter, observation))
+        return chooseNextLeader(own.get(), view, voter -> expected(voter, observation))
                 .filter(heir -> !observation.continuity().handedOver())
                 .map(heir -> new MoveLeadership(
-                        heir, view, reason("EC2 may end this instance soon, and its member is the leader")));
+                        heir, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 
     /** Whether the group has enough healthy voters without this node. */
@@ -263,7 +268,7 @@ public final class Leaving {
      * The next leader by id. If several nodes are at risk, the leadership reaches one that is not, instead of moving
      * back and forth.
      */
-    private static Optional<Member> heir(Member own, ClusterView view, Predicate<Member> eligible) {
+    private static Optional<Member> chooseNextLeader(Member own, ClusterView view, Predicate<Member> eligible) {
         List<Member> others = view.voters().stream()
                 .filter(voter -> view.leads(own) && !voter.equals(own))
                 .filter(view::inReach)
@@ -282,7 +287,7 @@ public final class Leaving {
                 new Reason(Rule.LEAVE_CLUSTER, why, List.of(notice.evidence(), Removal.quorumWithout(own, view))));
     }
 
-    private Decision gone(String why) {
+    private Decision allowTermination(String why) {
         return observation.waitsAt(Transition.TERMINATING)
                         && !observation.continuity().lifecycleHandled()
                 ? new CompleteLifecycle(Transition.TERMINATING, reason(why))

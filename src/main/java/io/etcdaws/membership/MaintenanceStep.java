@@ -24,7 +24,7 @@ public sealed interface MaintenanceStep {
     record HandOver(Member leader, Member to) implements MaintenanceStep {
         @Override
         public String toString() {
-            return "hand over the leadership from " + leader + " to " + to;
+            return "transfer the leadership from " + leader + " to " + to;
         }
     }
 
@@ -41,7 +41,7 @@ public sealed interface MaintenanceStep {
     record EndAlarm() implements MaintenanceStep {
         @Override
         public String toString() {
-            return "end the alarm NOSPACE, because the databases have space again";
+            return "disarm the NOSPACE alarm, because the databases have space again";
         }
     }
 

@@ -1,7 +1,9 @@
 package io.etcdaws.membership;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** A change of the membership. */
 public sealed interface MembershipChange {
@@ -10,6 +12,24 @@ public sealed interface MembershipChange {
 
     /** The member that is changed; empty for a new one, which has no id yet. */
     Optional<MemberId> changedMember();
+
+    /** Whether a member list shows this change. */
+    boolean isInEffect(List<Member> members);
+
+    /** Whether the healthy members are a quorum during and after this change. */
+    boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy);
+
+    private static long count(List<Member> members, Set<MemberId> healthy) {
+        return members.stream().filter(it -> healthy.contains(it.id())).count();
+    }
+
+    private static List<Member> without(Member member, List<Member> members) {
+        return members.stream().filter(it -> !it.id().equals(member.id())).toList();
+    }
+
+    private static List<String> urls(Member member) {
+        return member.peerUrls().stream().map(PeerUrl::text).toList();
+    }
 
     /** Adds a member that has not started yet. */
     record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
@@ -26,6 +46,18 @@ public sealed interface MembershipChange {
         @Override
         public String toString() {
             return "add " + peerUrl + " as a " + (learner ? "learner" : "voter");
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().anyMatch(it -> urls(it).contains(peerUrl.text()));
+        }
+
+        @Override
+        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+            // The decision has already accepted that a cluster of one stops.
+            int size = learner || voters.size() == 1 ? voters.size() : voters.size() + 1;
+            return count(voters, healthy) >= ClusterView.quorumOf(size);
         }
     }
 
@@ -63,6 +95,17 @@ public sealed interface MembershipChange {
         public String toString() {
             return "remove " + member;
         }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().noneMatch(it -> it.id().equals(member.id()));
+        }
+
+        @Override
+        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+            List<Member> others = without(member, voters);
+            return count(others, healthy) >= ClusterView.quorumOf(others.size());
+        }
     }
 
     /** Makes a learner a voter. */
@@ -80,6 +123,16 @@ public sealed interface MembershipChange {
         @Override
         public String toString() {
             return "promote " + member;
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().anyMatch(it -> it.id().equals(member.id()) && it.voter());
+        }
+
+        @Override
+        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+            return count(voters, healthy) + count(List.of(member), healthy) >= ClusterView.quorumOf(voters.size() + 1);
         }
     }
 
@@ -101,6 +154,20 @@ public sealed interface MembershipChange {
         @Override
         public String toString() {
             return "change the peer URL of " + member + " to " + peerUrl;
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream()
+                    .anyMatch(it -> it.id().equals(member.id()) && urls(it).equals(List.of(peerUrl.text())));
+        }
+
+        @Override
+        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+            // The other voters lose this member if the new URL is wrong. In a cluster of one or two, the decision is
+            // certain that it is right.
+            return count(without(member, voters), healthy) >= ClusterView.quorumOf(voters.size())
+                    || (voters.size() <= 2 && count(voters, healthy) == voters.size());
         }
     }
 }

@@ -8,6 +8,9 @@ import java.util.Optional;
  * have data.
  */
 public sealed interface PeerState {
+    /** For people; follows the name of the peer. */
+    String describe();
+
     /** The cluster that the peer reports. */
     default Optional<ClusterId> toldCluster() {
         return Optional.empty();
@@ -93,6 +96,13 @@ public sealed interface PeerState {
         public boolean leads() {
             return healthy && leader.filter(self::equals).isPresent();
         }
+
+        @Override
+        public String describe() {
+            return "serves cluster " + cluster + " (etcd " + version + (learner ? ", learner" : "")
+                    + (leads() ? ", leader" : "") + (leader.isEmpty() ? ", sees no leader" : "")
+                    + (healthy ? "" : ", no quorum") + ")";
+        }
     }
 
     /**
@@ -109,6 +119,11 @@ public sealed interface PeerState {
         public boolean quiet() {
             return true;
         }
+
+        @Override
+        public String describe() {
+            return "is forming cluster " + cluster + " with " + Describe.urls(members);
+        }
     }
 
     /**
@@ -119,6 +134,11 @@ public sealed interface PeerState {
         public HoldsData {
             members = List.copyOf(members);
         }
+
+        @Override
+        public String describe() {
+            return "has data of cluster " + cluster + " and waits for a quorum";
+        }
     }
 
     /** Both ports refuse connections, so no etcd runs there. */
@@ -126,6 +146,11 @@ public sealed interface PeerState {
         @Override
         public boolean quiet() {
             return true;
+        }
+
+        @Override
+        public String describe() {
+            return "does not run etcd";
         }
     }
 
@@ -137,6 +162,11 @@ public sealed interface PeerState {
     record Silent(String detail) implements PeerState {
         /** For peers that were not probed. */
         static final Silent NOT_ASKED = new Silent("not asked");
+
+        @Override
+        public String describe() {
+            return equals(NOT_ASKED) ? "was not probed" : "does not answer (" + detail + ")";
+        }
     }
 
     /**
@@ -144,5 +174,10 @@ public sealed interface PeerState {
      *
      * @param detail what it answered
      */
-    record Rejected(String detail) implements PeerState {}
+    record Rejected(String detail) implements PeerState {
+        @Override
+        public String describe() {
+            return "does not accept this node's requests: " + detail;
+        }
+    }
 }

@@ -69,13 +69,12 @@ final class Removal {
 
     /** Why the removal would risk the quorum; empty if it does not. */
     static Optional<String> guardQuorum(Member member, ClusterView view) {
+        List<Member> left = votersLeft(member, view);
         return view.keepsQuorumWithout(member)
                 ? Optional.empty()
-                : Optional.of("without " + member + " the cluster needs "
-                        + ClusterView.quorumOf(votersLeft(member, view).size()) + " healthy voters and has "
-                        + votersLeft(member, view).stream()
-                                .filter(view::healthy)
-                                .count());
+                : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
+                        + " healthy voters and has "
+                        + left.stream().filter(view::inReach).count() + Describe.missingVoters(left, view));
     }
 
     /** Whether no etcd answers as this member. */
@@ -141,7 +140,7 @@ final class Removal {
 
     private static List<String> evidence(Member member, ClusterView view, Sighting sighting) {
         return List.of(
-                member.details() + " " + Describe.state(view.stateOf(member)),
+                member.details() + " " + view.stateOf(member).describe(),
                 Describe.sighting(sighting),
                 quorumWithout(member, view));
     }

@@ -35,11 +35,11 @@ public final class Restart {
             boolean endedEarly) {}
 
     /** Decides without asking a peer; empty if peers must be asked first. */
-    public static Optional<Decision> atOnce(Known known, Policy policy) {
+    public static Optional<Decision> decideWithoutPeers(Known known, Policy policy) {
         if (!known.data().holdsData()) {
-            return withoutLog(known.data());
+            return refuseDataWithoutLog(known.data());
         }
-        Optional<Decision> copied = copied(known.data(), known.self());
+        Optional<Decision> copied = refuseCopiedData(known.data(), known.self());
         if (copied.isPresent()) {
             return copied;
         }
@@ -48,7 +48,7 @@ public final class Restart {
                     "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
                     new Reason(
                             Rule.START_WITH_OWN_DATA,
-                            "--force-new-cluster names the cluster of this node's data, and without the group's mark"
+                            "--force-new-cluster names the cluster of this node's data, and without the group's tag"
                                     + " it is unknown whether that cluster was replaced",
                             List.of("this node has " + Describe.data(known.data())))));
         }
@@ -73,7 +73,7 @@ public final class Restart {
                 .isPresent();
     }
 
-    static Optional<Decision> withoutLog(DataDirectory data) {
+    static Optional<Decision> refuseDataWithoutLog(DataDirectory data) {
         return data.content() != DataDirectory.Content.WITHOUT_LOG
                 ? Optional.empty()
                 : Optional.of(new Refuse(
@@ -107,14 +107,14 @@ public final class Restart {
     }
 
     /** Refuses data that belongs to a member on another instance. */
-    static Optional<Decision> copied(Observation observation) {
+    static Optional<Decision> refuseCopiedData(Observation observation) {
         InstanceId self = observation.self().id();
         DataDirectory data = observation.dataDirectory();
         Optional<InstanceId> listedAs = data.identity()
                 .flatMap(own -> listed(own, observation))
                 .flatMap(member -> InstanceId.fromName(member.name()));
-        return copied(data, self)
-                .or(() -> listedAs.flatMap(instance -> copied(data.writtenOn(instance), self)))
+        return refuseCopiedData(data, self)
+                .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
                 .or(() -> servesElsewhere(observation).map(address -> copy("the node at " + address, data)));
     }
 
@@ -133,7 +133,7 @@ public final class Restart {
                 .flatMap(view -> view.find(own.member()));
     }
 
-    private static Optional<Decision> copied(DataDirectory data, InstanceId self) {
+    private static Optional<Decision> refuseCopiedData(DataDirectory data, InstanceId self) {
         return data.copiedFrom(self).map(origin -> copy("instance " + origin, data));
     }
 
@@ -152,7 +152,7 @@ public final class Restart {
      * Stops an etcd without quorum if the same member serves on another instance: two copies of one disk started at the same moment. The
      * next start is refused.
      */
-    static Optional<Decision> twin(Observation observation, Policy policy) {
+    static Optional<Decision> stopDuplicateMember(Observation observation, Policy policy) {
         PeerState here = observation.ownEtcd();
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());

@@ -63,8 +63,8 @@ public final class Restoring {
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
                         + ", which replaces all data of this group",
                 observation);
-        return Restart.withoutLog(observation.dataDirectory())
-                .or(() -> Restart.copied(observation))
+        return Restart.refuseDataWithoutLog(observation.dataDirectory())
+                .or(() -> Restart.refuseCopiedData(observation))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(mark.get(), restore.get(), observation, reason));
     }
@@ -192,7 +192,8 @@ public final class Restoring {
                 ? Optional.of(refuse(
                         "wait until they have started, and check the network between them and this node. If they hang,"
                                 + " terminate them. To restore although their data will be lost, add --replace",
-                        "most nodes do not answer, or reject this one, and may serve: " + String.join(", ", unclear)))
+                        "the old cluster may still be running, because most nodes do not answer or reject this node: "
+                                + String.join(", ", unclear)))
                 : Optional.empty();
     }
 
@@ -258,7 +259,8 @@ public final class Restoring {
     private static Refuse outsideTheGroup(List<String> members) {
         return refuse(
                 "terminate their instances first, or stop their etcd and remove its data",
-                "old members that are not in the group could go on without it: " + String.join(", ", members));
+                "old members that are not in the group could keep the old cluster running: "
+                        + String.join(", ", members));
     }
 
     private static Refuse refuse(String wayOut, String why) {

@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum Rule {
     /** The node finds itself and its group. Without them there is no decision, only an error. */
     IDENTIFY_NODE,
+    /** The node is not a member and only needs the addresses of the members. */
+    FOLLOW_MEMBERS,
     /** A snapshot is restored on one node. All others give up their data. */
     RESTORE_SNAPSHOT,
     /** A node that is being terminated, or may be, leaves the cluster safely. */
@@ -49,9 +51,7 @@ public enum Rule {
     /** All members match the group. */
     NO_CHANGE_NEEDED,
     /** Reclaim the free space in the members' databases. */
-    DEFRAGMENT,
-    /** The node is not a member and only needs the addresses of the members. */
-    FOLLOW_MEMBERS;
+    DEFRAGMENT;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
 

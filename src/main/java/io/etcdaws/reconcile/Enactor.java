@@ -316,26 +316,28 @@ final class Enactor implements Visitor<Optional<Next>> {
     }
 
     private Optional<Next> changed(ChangeOutcome outcome) {
-        if (outcome instanceof ChangeOutcome.Changed changed) {
-            log.info("done: {}", changed.detail());
-            refusals = 0;
-            run.pacing().madeProgress();
-            return rest(changed.detail(), false, Duration.ZERO);
-        }
-        if (outcome instanceof ChangeOutcome.Overtaken) {
-            run.narrator().blocked("the members changed in the meantime; checking again", run.now());
-            return checkSoon("the members to stay unchanged");
-        }
-        if (outcome instanceof ChangeOutcome.Uncertain uncertain) {
-            log.warn("cannot tell whether the change took effect: {}; checking again", uncertain.detail());
-            return checkSoon("the result of the change");
-        }
-        if (outcome instanceof ChangeOutcome.Locked locked) {
-            String change = locked.holder() + " to finish its membership change";
-            run.narrator().blocked("waiting for " + change, run.now());
-            return checkSoon(change);
-        }
-        return refused((ChangeOutcome.Refused) outcome);
+        return switch (outcome.kind()) {
+            case CHANGED -> {
+                log.info("done: {}", outcome.detail());
+                refusals = 0;
+                run.pacing().madeProgress();
+                yield rest(outcome.detail(), false, Duration.ZERO);
+            }
+            case OVERTAKEN -> {
+                run.narrator().blocked(outcome.detail() + "; checking again", run.now());
+                yield checkSoon("the members to stay unchanged");
+            }
+            case UNCERTAIN -> {
+                log.warn("cannot tell whether the change took effect: {}; checking again", outcome.detail());
+                yield checkSoon("the result of the change");
+            }
+            case LOCKED -> {
+                String change = ((ChangeOutcome.Locked) outcome).holder() + " to finish its membership change";
+                run.narrator().blocked("waiting for " + change, run.now());
+                yield checkSoon(change);
+            }
+            case REFUSED -> refused((ChangeOutcome.Refused) outcome);
+        };
     }
 
     private Optional<Next> refused(ChangeOutcome.Refused refused) {

@@ -1,5 +1,6 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
@@ -14,10 +15,11 @@ import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -36,8 +38,8 @@ final class Narrator {
 
     private Set<String> seenBefore = Set.of();
     private List<Condition> conditionsBefore = List.of();
-    private final Told decision = new Told();
-    private final Told obstacle = new Told();
+    private final LastLogged decision = new LastLogged();
+    private final LastLogged obstacle = new LastLogged();
 
     Narrator(Mode mode) {
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
@@ -48,20 +50,20 @@ final class Narrator {
             return;
         }
         List<String> lines = Describe.observation(observation);
-        lines.stream()
-                .filter(line -> !seenBefore.contains(withoutErrors(line, observation)))
-                .forEach(log::info);
-        seenBefore =
-                lines.stream().map(line -> withoutErrors(line, observation)).collect(Collectors.toSet());
+        List<String> seen = Describe.observation(withoutErrors(observation));
+        for (int i = 0; i < lines.size(); i++) {
+            if (!seenBefore.contains(seen.get(i))) {
+                log.info(lines.get(i));
+            }
+        }
+        seenBefore = Set.copyOf(seen);
     }
 
     /** The errors of a peer that is down differ from round to round, which is no news. */
-    private static String withoutErrors(String line, Observation observation) {
-        String rest = line;
-        for (PeerState state : observation.peers().values()) {
-            rest = state instanceof PeerState.Silent silent ? rest.replace(silent.detail(), "") : rest;
-        }
-        return rest;
+    private static Observation withoutErrors(Observation observation) {
+        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
+        return observation.with(peers);
     }
 
     /**
@@ -87,7 +89,7 @@ final class Narrator {
             }
         } else if (decided.progress() == Progress.NOTHING_TO_DO) {
             if (decision.isNew(decided.summary())) {
-                log.info("{}: {}", decided.summary(), reason.why());
+                log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
             }
         } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary(), now)) {
             // A refusal fails the round, which is logged with its reason.
@@ -146,7 +148,7 @@ final class Narrator {
     }
 
     /** What was logged last. */
-    private final class Told {
+    private final class LastLogged {
         private String what = "";
         private Instant at = Instant.MIN;
 

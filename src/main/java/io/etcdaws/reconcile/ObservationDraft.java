@@ -1,6 +1,6 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.etcd.Places;
+import io.etcdaws.etcd.ClientUrls;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Continuity;
 import io.etcdaws.membership.Endpoint;
@@ -123,7 +123,7 @@ final class ObservationDraft {
                 if (!asked.containsKey(url.host())) {
                     Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
                     Endpoint endpoint =
-                            Places.at(url, member, usual).findFirst().orElseThrow();
+                            ClientUrls.at(url, member, usual).findFirst().orElseThrow();
                     if (firstAsked(endpoint)) {
                         more.add(endpoint);
                     }

@@ -110,7 +110,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             LocalFiles files,
             Function<Address, Endpoint> endpoints,
             Executor blocking,
-            SteadyClock clock,
+            MonotonicClock clock,
             UnaryOperator<Duration> jitter,
             RoundListener listener) {
         /** The actors that must live as long as the run. */
@@ -243,7 +243,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         LocalFiles.Found found = local.orElseThrow();
         run.identify(node.map(Node::id).or(found::machine));
         return run.instance()
-                .flatMap(instance -> Restart.atOnce(
+                .flatMap(instance -> Restart.decideWithoutPeers(
                         new Restart.Known(
                                 instance,
                                 node,
@@ -468,7 +468,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         memory = observed.memory().with(observed.memory().periodic().withDecision(decided, run.now()));
         run.decided(seen, decided, local.flatMap(LocalFiles.Found::expiring));
         if (mode() == Mode.PLAN) {
-            return tell(decided);
+            return finishPlan(decided);
         }
         run.narrator()
                 .decided(
@@ -489,7 +489,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     /** A plan only waits for time to pass, so that it can show what happens then. */
-    private Behavior<Command> tell(Decision decided) {
+    private Behavior<Command> finishPlan(Decision decided) {
         boolean early = decided instanceof Wait wait && wait.until() == Until.TIME_PASSES;
         return early ? goOn(enactor.waitFor("time to pass")) : end(RunResult.planned(decided));
     }

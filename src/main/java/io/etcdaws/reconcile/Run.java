@@ -99,7 +99,7 @@ final class Run {
 
     /** Records a membership change that this node has tried. */
     void changed(ChangeMembership change, ChangeOutcome outcome, Node self) {
-        Audit audit = new Audit(services.clock().told(now()), self, change, outcome);
+        Audit audit = new Audit(services.clock().toWallClock(now()), self, change, outcome);
         AUDIT.info("audit {}", audit.toJson());
         services.listener().changed(audit);
     }

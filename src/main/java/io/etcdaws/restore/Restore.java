@@ -283,7 +283,9 @@ public final class Restore {
     private void takeLock() throws CommandFailed {
         Instant deadline = Instant.now().plus(request.timeout());
         while (!lock.tryTake()) {
-            pause(deadline, "another run of etcd-aws on this node does not end");
+            pause(
+                    deadline,
+                    "another etcd-aws process on this node holds the lock. Run this again when it has finished");
         }
     }
 

@@ -73,7 +73,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
             }
         }
         if (!unknown.isEmpty()) {
-            site.say("No etcd tells how new the data is on " + String.join(", ", unknown)
+            site.say("Cannot read the revision of the data on " + String.join(", ", unknown)
                     + ". If it may have later changes, start its etcd first");
         }
     }
@@ -212,7 +212,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
         if (revision.isEmpty()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "etcd runs on this node, but does not tell how new its data is. Stop it, and run this again: systemctl stop etcd");
+                    "etcd runs on this node, but does not report its revision. Stop it, and run this again: systemctl stop etcd");
         }
         // An etcd that has never served leaves a database without a revision.
         return revision.getAsLong() == 0

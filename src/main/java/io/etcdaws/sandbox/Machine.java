@@ -38,11 +38,11 @@ final class Machine {
      * @param apis the URL of the AWS APIs
      * @param snapshots the directory that stands for a bucket
      */
-    record Site(EtcdBinary etcd, List<String> java, String apis, Path snapshots, Front.Street street) {}
+    record Host(EtcdBinary etcd, List<String> java, String apis, Path snapshots, Front.Street street) {}
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
-    private final Site site;
+    private final Host host;
     private final CloudInstance instance;
     private final Path directory;
     private final String metadata;
@@ -56,8 +56,8 @@ final class Machine {
      *
      * @param metadata the URL of the instance metadata
      */
-    Machine(Site site, CloudInstance instance, Path directory, String metadata) throws IOException {
-        this.site = site;
+    Machine(Host host, CloudInstance instance, Path directory, String metadata) throws IOException {
+        this.host = host;
         this.instance = instance;
         this.directory = Files.createDirectories(directory);
         this.metadata = metadata;
@@ -66,11 +66,11 @@ final class Machine {
                 environment(),
                 List.of(),
                 command(),
-                List.of(site.etcd().path().toString()));
+                List.of(host.etcd().path().toString()));
         this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
         services.boot();
         this.fronts = Stream.of(CLIENT_PORT, PEER_PORT)
-                .map(port -> new Front(site.street(), instance.id(), instance.address(), port, port + BEHIND))
+                .map(port -> new Front(host.street(), instance.id(), instance.address(), port, port + BEHIND))
                 .toList();
     }
 
@@ -144,7 +144,7 @@ final class Machine {
 
     /** etcd's tools are beside it. */
     private String tool(String name) {
-        return site.etcd().path().resolveSibling(name).toString();
+        return host.etcd().path().resolveSibling(name).toString();
     }
 
     /** Whether such a run goes on. */
@@ -206,14 +206,14 @@ final class Machine {
 
     /** Contains the directory, so that the processes can be recognized. */
     private List<String> command() {
-        List<String> command = new ArrayList<>(site.java());
+        List<String> command = new ArrayList<>(host.java());
         command.add(1, "-Dsandbox.node=" + directory);
         return command;
     }
 
     private Map<String, String> environment() {
         Map<String, String> environment = new LinkedHashMap<>();
-        environment.put("AWS_ENDPOINT_URL", site.apis());
+        environment.put("AWS_ENDPOINT_URL", host.apis());
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
         environment.put("AWS_ACCESS_KEY_ID", "sandbox");
         environment.put("AWS_SECRET_ACCESS_KEY", "sandbox");
@@ -222,7 +222,7 @@ final class Machine {
         environment.put(
                 "ETCD_AWS_PEERS_FILE_PATH", directory.resolve("etcd-peers").toString());
         environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", instance.address() + ":" + MANAGEMENT_PORT);
-        environment.put("ETCD_AWS_SNAPSHOT_LOCATION", site.snapshots().toUri().toString());
+        environment.put("ETCD_AWS_SNAPSHOT_LOCATION", host.snapshots().toUri().toString());
         // Faster than on AWS, because people watch.
         environment.put("ETCD_AWS_RECONCILE_INTERVAL", "3s");
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");

@@ -48,20 +48,20 @@ final class Machines {
     }
 
     /** Starts and stops machines to match the instances. */
-    synchronized void follow(List<CloudInstance> instances, Machine.Site site) {
+    synchronized void follow(List<CloudInstance> instances, Machine.Host host) {
         if (closed) {
             return;
         }
-        instances.forEach(instance -> follow(instance, site));
+        instances.forEach(instance -> follow(instance, host));
         machines.values().forEach(Machine::supervise);
         home.tell(machines.values().stream()
                 .flatMap(machine -> machine.pids().stream())
                 .toList());
     }
 
-    private void follow(CloudInstance instance, Machine.Site site) {
+    private void follow(CloudInstance instance, Machine.Host host) {
         if (instance.isOn()) {
-            machines.computeIfAbsent(instance.id(), id -> switchOn(instance, site));
+            machines.computeIfAbsent(instance.id(), id -> switchOn(instance, host));
             return;
         }
         Optional.ofNullable(machines.remove(instance.id())).ifPresent(machine -> {
@@ -70,10 +70,10 @@ final class Machines {
         });
     }
 
-    private Machine switchOn(CloudInstance instance, Machine.Site site) {
+    private Machine switchOn(CloudInstance instance, Machine.Host host) {
         try {
             String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
-            return new Machine(site, instance, home.directory().resolve("node-" + instance.number()), metadata);
+            return new Machine(host, instance, home.directory().resolve("node-" + instance.number()), metadata);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

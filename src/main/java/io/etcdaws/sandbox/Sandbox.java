@@ -53,14 +53,14 @@ public final class Sandbox {
     private final LoopbackNetwork addresses;
     private final Home home;
     private final Machines machines;
-    private final Machine.Site site;
+    private final Machine.Host host;
     private final Watcher watcher;
     private final String greeting;
     private final Operator operator;
     private final Client client;
     private final String page;
     private final ActorSystem<Void> system;
-    private final Timeline timeline = new Timeline(Sight.nothing(GROUP));
+    private final SandboxTimeline timeline = new SandboxTimeline(Sight.nothing(GROUP));
     private final SightView view = new SightView(Sight.nothing(GROUP));
     private volatile Sight sight = Sight.nothing(GROUP);
 
@@ -77,7 +77,7 @@ public final class Sandbox {
         this.home = Home.make(terminal.restoration());
         this.machines = new Machines(home, aws);
         Network network = new Network();
-        this.site = new Machine.Site(
+        this.host = new Machine.Host(
                 prepared.etcd(),
                 prepared.java(),
                 apis,
@@ -168,7 +168,7 @@ public final class Sandbox {
         while (true) {
             Instant now = clock.instant();
             cloud.advance();
-            machines.follow(cloud.instances(), site);
+            machines.follow(cloud.instances(), host);
             sight = watcher.look(machines.all());
             view.follow(sight, now);
             Optional<Command> command = tellAndTake(now);

@@ -125,7 +125,7 @@ final class Screen {
             return "no answer";
         }
         String quorum = sight.hasQuorum() ? "" : sight.isLost() ? ", QUORUM LOST FOR GOOD" : ", NO QUORUM";
-        return sight.serving() + " of " + Timeline.count(sight.voters(), "voter") + " healthy" + quorum
+        return sight.serving() + " of " + SandboxTimeline.count(sight.voters(), "voter") + " healthy" + quorum
                 + (sight.hasQuorum() && !sight.hasLeader() ? ", no leader" : "");
     }
 

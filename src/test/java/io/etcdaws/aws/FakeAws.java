@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Fakes the Auto Scaling and EC2 calls of etcd-aws over real HTTP. It checks signatures, paginates, refuses filters
- * that are too long, and can inject failures.
+ * that are too long, and can inject failures. Only for unit tests of what the sandbox does not need: several groups,
+ * pages, warm pools and IPv6.
  */
 final class FakeAws implements AutoCloseable {
     private static final String SECRET = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY";

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.cli.Invocation.Mode;
 import io.etcdaws.cli.Invocation.OutputFormat;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ final class MainTest {
         };
 
         assertEquals(ExitCode.DONE, main(Map.of(), runner).run());
-        assertEquals(Invocation.Mode.PERIODIC, invocations.get(0).mode());
+        assertEquals(Mode.PERIODIC, invocations.get(0).mode());
     }
 
     @Test

@@ -96,7 +96,7 @@ final class PeriodicModeTest {
 
     /** A fake reconciler that reports its interval and stops on request. */
     private Behavior<Reconciler.Command> run(Settings settings, CompletableFuture<Outcome> outcome) {
-        started.ref().tell(settings.reconcileInterval());
+        started.ref().tell(settings.reconcile().interval());
         return Behaviors.receiveMessage(finish -> {
             outcome.complete(new Outcome(ExitCode.DONE, "stopped", Optional.empty(), Optional.empty()));
             return Behaviors.stopped();

@@ -88,10 +88,10 @@ final class SettingsTest {
         assertEquals(Optional.empty(), settings.changeCommand());
         assertEquals(
                 new DataDirectoryPart(Path.of("/var/lib/etcd"), false, Optional.empty()), settings.dataDirectory());
-        assertEquals(30, settings.changeAttempts());
+        assertEquals(30, settings.reconcile().refusals());
         assertEquals(Duration.ofSeconds(5), settings.watchInterval());
-        assertEquals(Duration.ofMinutes(5), settings.onceTimeout());
-        assertEquals(Duration.ofSeconds(30), settings.reconcileInterval());
+        assertEquals(Duration.ofMinutes(5), settings.reconcile().timeout());
+        assertEquals(Duration.ofSeconds(30), settings.reconcile().interval());
         assertEquals(
                 new SnapshotPart(Optional.empty(), Duration.ofMinutes(30), Optional.empty()), settings.snapshots());
         assertEquals(Optional.of(InetSocketAddress.createUnresolved("127.0.0.1", 2378)), settings.managementAddress());
@@ -193,7 +193,7 @@ final class SettingsTest {
 
         Settings settings = Settings.load(invocation, environment);
 
-        assertEquals(Duration.ofMinutes(3), settings.onceTimeout());
+        assertEquals(Duration.ofMinutes(3), settings.reconcile().timeout());
         assertEquals(LogPart.Level.ERROR, settings.log().level());
         assertEquals(Optional.of("filed"), settings.aws().groupName());
         assertEquals(Optional.of("c1"), settings.policy().givenUp());
@@ -212,7 +212,9 @@ final class SettingsTest {
                 "ETCD_CURLOPTS", "--cacert " + pem + " --cert='" + pem + "' --key \"" + pem + "\" -k"));
 
         EtcdSettings etcd = settings.etcd();
-        assertEquals(List.of(4001, 7001, 3), List.of(etcd.clientPort(), etcd.peerPort(), settings.changeAttempts()));
+        assertEquals(
+                List.of(4001, 7001, 3),
+                List.of(etcd.clientPort(), etcd.peerPort(), settings.reconcile().refusals()));
         assertEquals(List.of("https", "https"), List.of(etcd.clientScheme(), etcd.peerScheme()));
         Optional<Path> file = Optional.of(pem);
         assertEquals(List.of(file, file, file), List.of(etcd.caFile(), etcd.certFile(), etcd.keyFile()));
@@ -346,8 +348,8 @@ final class SettingsTest {
         "etcd-aws.peer-file.path = x, etcd-aws.peer-file, did you mean etcd-aws.peers-file?",
         "peers-file.path = x, peers-file, did you mean etcd-aws.peers-file?",
         "etcdaws.peers-file.path = x, etcdaws, did you mean etcd-aws?",
-        "etcd-aws.etcd = x, etcd-aws.etcd, is a section",
-        "etcd-aws = x, etcd-aws, is a section",
+        "etcd-aws.etcd = x, etcd-aws.etcd, must be a section",
+        "etcd-aws = x, etcd-aws, must be a section",
         "etcd-aws.etcd.api.x = y, etcd-aws.etcd.api, single value",
         "etcd-aws.etcd.api = [v2], etcd-aws.etcd.api, single value",
         "etcd-aws.etcd.api = null, etcd-aws.etcd.api, single value",
@@ -525,10 +527,10 @@ final class SettingsTest {
         assertEquals(
                 new DataDirectoryPart(Path.of("/mnt/etcd"), true, Optional.of(Path.of("/mnt/wal"))),
                 settings.dataDirectory());
-        assertEquals(2, settings.changeAttempts());
+        assertEquals(2, settings.reconcile().refusals());
         assertEquals(Duration.ofSeconds(7), settings.watchInterval());
-        assertEquals(Duration.ofMinutes(10), settings.onceTimeout());
-        assertEquals(Duration.ofHours(1), settings.reconcileInterval());
+        assertEquals(Duration.ofMinutes(10), settings.reconcile().timeout());
+        assertEquals(Duration.ofHours(1), settings.reconcile().interval());
         assertEquals(
                 new SnapshotPart(
                         Optional.of(URI.create("s3://backups/etcd")),

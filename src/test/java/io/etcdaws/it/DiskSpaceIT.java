@@ -45,7 +45,7 @@ class DiskSpaceIT extends WholeProgramTest {
         assertEquals(
                 List.of(
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-launch, so it does not wait until a new node is ready",
-                        "FAIL  group: NAME has no lifecycle hook etcd-aws-terminate, so instances end before their members have left",
+                        "FAIL  group: NAME has no lifecycle hook etcd-aws-terminate, so instances are terminated before their members have left",
                         "FAIL  snapshots: there are no backups of etcd's data",
                         "FAIL  upgrade: etcd 3.6.7 is too old for an upgrade to 3.7"),
                 doctor.stdout()

@@ -110,7 +110,7 @@ class NodeViewTest {
     void doesNotSayHowTheClusterIsWhileNoCheckSucceeds() {
         status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
         status.ended(Sights.failed(2));
-        assertEquals("Unknown: the last check failed", view().answer().text());
+        assertEquals("Unknown: the last round failed", view().answer().text());
         status.ended(Sights.round(3, Sights.healthy(), Sights.converged()));
         assertEquals(Samples.T0.toEpochMilli(), view().since());
     }

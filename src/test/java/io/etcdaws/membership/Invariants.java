@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
@@ -544,17 +545,8 @@ enum Invariants {
         }
 
         private Policy oneShot(Policy policy) {
-            return new Policy(
-                    policy.role(),
-                    policy.joinAs(),
-                    policy.stableMargin(),
-                    policy.removeAfter(),
-                    policy.confirmAfter(),
-                    policy.peerScheme(),
-                    policy.peerPort(),
-                    policy.givenUp(),
-                    policy.clusterToken(),
-                    Optional.empty());
+            return Samples.policy(
+                    policy.role(), policy.joinAs(), policy.removeAfter(), policy.givenUp(), Optional.empty());
         }
     },
     A_JOINING_NODE_OF_THE_PERIODIC_MODE_PROMOTES_NOBODY_AND_ASKS_FOR_NO_VOTE {

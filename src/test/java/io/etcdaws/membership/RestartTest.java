@@ -40,7 +40,7 @@ class RestartTest {
         InstanceId self = scene.observation().self().id();
         DataDirectory data =
                 DataDirectory.of(new MemberId(1), new ClusterId(0xc1)).writtenOn(self);
-        Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.atOnce(
+        Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.decideWithoutPeers(
                         new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, mark, false),
                         scene.policy())
                 .orElseThrow();

@@ -127,7 +127,9 @@ class RestoringTest {
         assertEquals("", refusal(scene, false), "one of three cannot serve alone");
         String refusal = refusal(scene.peer("c", "rejected"), false);
         assertTrue(
-                refusal.startsWith("most nodes do not answer, or reject this one, and may serve: i-0000000b"), refusal);
+                refusal.startsWith(
+                        "the old cluster may still be running, because most nodes do not answer or reject this node: i-0000000b"),
+                refusal);
         assertEquals("", refusal(scene, true));
     }
 
@@ -145,7 +147,9 @@ class RestoringTest {
                 .peer("10.9.9.8", "serving");
         assertEquals("", refusal(scene.peer("10.9.9.9", "not-serving"), true), "one of three cannot go on alone");
         String refusal = refusal(scene.peer("10.9.9.9", "holds-data"), true);
-        assertTrue(refusal.startsWith("old members that are not in the group could go on without it"), refusal);
+        assertTrue(
+                refusal.startsWith("old members that are not in the group could keep the old cluster running"),
+                refusal);
     }
 
     @Test

@@ -18,7 +18,7 @@ class RollingRestartTest {
 
     @Test
     void theLeaderHandsOverFirst() {
-        assertEquals("hand over the leadership from i-0000000a to i-0000000b", next(healthy()));
+        assertEquals("transfer the leadership from i-0000000a to i-0000000b", next(healthy()));
         assertEquals(
                 "restart the etcd of i-0000000a",
                 next(healthy().peer("a", "serving").peer("b", "serving leader")));

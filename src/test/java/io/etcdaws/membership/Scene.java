@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.PeerState.Api;
 import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.NotServing;
@@ -291,16 +292,11 @@ final class Scene {
     }
 
     Policy policy() {
-        return new Policy(
+        return Samples.policy(
                 role,
                 joinAs,
-                Duration.ofSeconds(5),
                 Duration.ofMinutes(1),
-                Duration.ofSeconds(10),
-                "http",
-                2380,
                 givenUp,
-                "etcd-cluster",
                 periodic
                         ? Optional.of(
                                 new Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(10)))

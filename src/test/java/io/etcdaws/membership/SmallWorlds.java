@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.PeerState.Api;
 import io.etcdaws.membership.PeerState.HoldsData;
@@ -484,16 +485,11 @@ final class SmallWorlds {
         }
         add(SELF, own.listed(), Fate.FINE, own.place(), members, instances, sightings);
         Setup setup = own.setup();
-        Policy policy = new Policy(
+        Policy policy = Samples.policy(
                 setup == Setup.PROXY ? Role.PROXY : Role.MEMBER,
                 setup == Setup.VOTER_OLD_ETCD ? JoinAs.VOTER : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO,
-                Duration.ofSeconds(5),
                 Duration.ofMinutes(1),
-                Duration.ofSeconds(10),
-                "http",
-                2380,
                 setup == Setup.FORCE ? Optional.of(mark(own)) : Optional.empty(),
-                "etcd-cluster",
                 own.mode() == Mode.ONE_SHOT
                         ? Optional.empty()
                         : Optional.of(

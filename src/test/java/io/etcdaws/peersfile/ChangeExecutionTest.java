@@ -71,7 +71,11 @@ class ChangeExecutionTest {
     @Test
     void doesNotWaitForADaemonThatTheCommandLeavesRunning() throws IOException {
         Ran ran = assertInstanceOf(
-                Ran.class, run(LONG, "sh -c 'echo $$ > " + pidFile() + "; exec sleep 600' & sleep 0.3; echo done"));
+                Ran.class,
+                run(
+                        LONG,
+                        "sh -c 'echo $$ > " + pidFile() + "; exec sleep 600' & until [ -s " + pidFile()
+                                + " ]; do sleep 0.01; done; echo done"));
         assertEquals("done", ran.output());
         assertTrue(ran.took().compareTo(Duration.ofSeconds(30)) < 0);
         ProcessHandle daemon = ProcessHandle.of(pid()).orElseThrow();

@@ -105,7 +105,7 @@ class RestoreTest {
         assertEquals("old", inPlace());
         assertEquals("c1", site.mark());
         assertTrue(site.said().contains("Nothing was changed"), site::said);
-        assertTrue(site.said().contains("how new the data is on i-0000000b"), site::said);
+        assertTrue(site.said().contains("the revision of the data on i-0000000b"), site::said);
     }
 
     @Test

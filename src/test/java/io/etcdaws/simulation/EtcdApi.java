@@ -78,8 +78,9 @@ final class EtcdApi {
             return refuse(Kind.LEARNER, "rpc not supported for learner");
         }
         boolean linearizable = quorumRead && etcd.version != Version.V3_4;
-        Optional<EtcdProcess> teller = linearizable ? etcd.liveLeader(process) : Optional.of(process);
-        return teller.map(it -> CompletableFuture.completedFuture(new MemberList(
+        Optional<EtcdProcess> responder = linearizable ? etcd.liveLeader(process) : Optional.of(process);
+        return responder
+                .map(it -> CompletableFuture.completedFuture(new MemberList(
                         process.disk.cluster, Optional.of(process.self()), it.disk.members(), linearizable)))
                 .orElseGet(CompletableFuture::new);
     }

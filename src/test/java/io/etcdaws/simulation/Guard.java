@@ -12,7 +12,10 @@ import java.util.Set;
  */
 public enum Guard {
     STANDING(
-            "membership.Standing", "ofSelf", Permits.EMPTY, "only an instance that its group expects becomes a member"),
+            "membership.GroupAdmission",
+            "ofSelf",
+            Permits.EMPTY,
+            "only an instance that its group expects becomes a member"),
     REMOVED_DATA("membership.OldData", "removed", Permits.EMPTY, "a removed member's data is set aside"),
     OWN_ETCD("membership.Joining", "ownEtcd", Permits.EMPTY, "nobody joins whose etcd runs as something else"),
     OTHER_CLUSTER(
@@ -25,17 +28,21 @@ public enum Guard {
     ONE_MORE_VOTER("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE, "quorum with one voter more"),
     MARK("membership.Forming", "fence", Permits.EMPTY, "a marked group forms no cluster"),
     UNDER_WAY("membership.Forming", "underWay", Permits.EMPTY, "a cluster that is forming is adopted"),
-    UNKNOWN_PEERS("membership.Forming", "unknownPeers", Permits.EMPTY, "every peer is known not to run"),
-    LEAVING("membership.Forming", "leavingInstances", Permits.EMPTY, "no cluster forms while an instance is leaving"),
-    INCOMPLETE("membership.Forming", "incompleteGroup", Permits.EMPTY, "the group is complete"),
-    UNCLEAR("membership.Forming", "unclearAddresses", Permits.EMPTY, "addresses are clear"),
-    UNSTABLE("membership.Forming", "unstableGroup", Permits.EMPTY, "the group has been the same for a while"),
+    UNKNOWN_PEERS("membership.Forming", "waitForUnknownPeers", Permits.EMPTY, "every peer is known not to run"),
+    LEAVING(
+            "membership.Forming",
+            "waitForLeavingInstances",
+            Permits.EMPTY,
+            "no cluster forms while an instance is leaving"),
+    INCOMPLETE("membership.Forming", "waitForCompleteGroup", Permits.EMPTY, "the group is complete"),
+    UNCLEAR("membership.Forming", "waitForAddresses", Permits.EMPTY, "addresses are clear"),
+    UNSTABLE("membership.Forming", "waitForStableGroup", Permits.EMPTY, "the group has been the same for a while"),
     DARK("membership.Removal", "dark", Permits.TRUE, "only a member that is dark is removed"),
     CUT_OFF("membership.Removal", "mayBeCutOff", Permits.FALSE, "a machine that runs must refuse connections"),
     OVER("membership.Removal", "timeToProve", Permits.AT_ONCE, "only a member whose instance is over is removed"),
     QUORUM_LEFT("membership.Removal", "guardQuorum", Permits.EMPTY, "the healthy left are a quorum"),
     FOREIGN("membership.Removal", "foreign", Permits.FALSE, "no foreign member is removed"),
-    COPIED("membership.Restart", "copied", Permits.EMPTY, "a copy of another node's data never starts"),
+    COPIED("membership.Restart", "refuseCopiedData", Permits.EMPTY, "a copy of another node's data never starts"),
     KEPT_VOTE(
             "membership.Leaving",
             "isReplaced",

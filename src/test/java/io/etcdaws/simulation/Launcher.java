@@ -81,7 +81,7 @@ final class Launcher {
     private Judgement judgeNew(SimulatedInstance machine, PeersFileText file, PeerUrl own) {
         Entry root = etcd.root(initial(file));
         MemberId self = BootstrapIds.member(List.of(own), file.token());
-        boolean bootstrapped = teller(machine, file)
+        boolean bootstrapped = responder(machine, file)
                 .filter(process -> process.disk.members().stream()
                         .anyMatch(member -> member.id().equals(self) && member.started()))
                 .isPresent();
@@ -100,11 +100,11 @@ final class Launcher {
     }
 
     private Judgement judgeExisting(SimulatedInstance machine, PeersFileText file, PeerUrl own) {
-        Optional<EtcdProcess> teller = teller(machine, file);
-        if (teller.isEmpty()) {
+        Optional<EtcdProcess> responder = responder(machine, file);
+        if (responder.isEmpty()) {
             return Judgement.no("cannot fetch cluster info from peer urls");
         }
-        List<Member> members = teller.get().disk.members();
+        List<Member> members = responder.get().disk.members();
         if (members.size() != file.urls().size()) {
             return Judgement.no("error validating peerURLs: member count is unequal");
         }
@@ -118,11 +118,11 @@ final class Launcher {
                 .findFirst()
                 .orElseThrow()
                 .id();
-        return Judgement.with(new DataDisk(teller.get().disk.cluster, self, members, null));
+        return Judgement.with(new DataDisk(responder.get().disk.cluster, self, members, null));
     }
 
     /** The first of the peers whose peer port answers; it does as soon as its etcd runs. */
-    private Optional<EtcdProcess> teller(SimulatedInstance machine, PeersFileText file) {
+    private Optional<EtcdProcess> responder(SimulatedInstance machine, PeersFileText file) {
         return file.all().stream()
                 .map(PeerUrl::host)
                 .map(names)

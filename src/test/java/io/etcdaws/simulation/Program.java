@@ -1,10 +1,11 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
-import io.etcdaws.cli.MonotonicClock;
+import io.etcdaws.cli.SystemMonotonicClock;
 import io.etcdaws.etcd.ElapsedTime;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.membership.Decision;
@@ -15,6 +16,7 @@ import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings;
@@ -22,7 +24,6 @@ import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.SteadyClock;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class Program {
     final long startedAt;
     private final Simulation world;
     private final RandomGenerator random;
-    private final SteadyClock clock;
+    private final MonotonicClock clock;
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
     private final ActorRef<?> actor;
     private boolean alive = true;
@@ -119,7 +120,7 @@ final class Program {
         this.mode = mode;
         this.startedAt = world.time.now();
         this.random = new SplittableRandom(seed);
-        this.clock = new MonotonicClock(this::wallClock, this::nanoTime);
+        this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         this.actor = world.stage.start(reconciler(outcome), process);
         CompletionStage<Outcome> end = outcome;
@@ -159,16 +160,11 @@ final class Program {
 
     Policy policy() {
         Plan plan = world.plan;
-        return new Policy(
+        return Samples.policy(
                 Policy.Role.MEMBER,
                 plan.joinAs(),
-                Duration.ofSeconds(5),
                 REMOVE_AFTER,
-                Duration.ofSeconds(10),
-                "http",
-                2380,
                 machine.givenUp,
-                Launcher.TOKEN,
                 mode == Mode.PERIODIC
                         ? Optional.of(new Policy.Periodic(LEARNER_TIMEOUT, REPLACE_TIMEOUT, TAKE_OVER_AFTER))
                         : Optional.empty());

@@ -187,7 +187,7 @@ final class RealEtcd implements CalibratedEtcd {
 
     @Override
     public void rest() {
-        pass(6_500);
+        pass(6_500); // etcd refuses changes for 5 s after a member connects, and does not report when that ends
     }
 
     private static void pass(long millis) {

@@ -1,6 +1,5 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.Round;
 import java.util.Map;
@@ -27,7 +26,7 @@ final class Telling {
                 + ", data " + observation.dataDirectory() + ", "
                 + observation.peers().entrySet().stream()
                         .sorted(Map.Entry.comparingByKey())
-                        .map(peer -> peer.getKey() + " " + Describe.state(peer.getValue()))
+                        .map(peer -> peer.getKey() + " " + peer.getValue().describe())
                         .collect(Collectors.joining(", "));
     }
 }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds possible client URLs of a member. */
-public final class Places {
-    private Places() {}
+public final class ClientUrls {
+    private ClientUrls() {}
 
     /** The hosts of its peer URLs with the client ports of other members. */
     static Set<Endpoint> of(Member member, List<Endpoint> others) {

@@ -1,13 +1,13 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.reconcile.SteadyClock;
+import io.etcdaws.reconcile.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /** A monotonic clock. The wall clock often jumps when NTP first answers after a boot, which would end waits early. */
-public final class MonotonicClock implements SteadyClock {
+public final class SystemMonotonicClock implements MonotonicClock {
     private final InstantSource machine;
     private final Instant start;
     private final LongSupplier nanos;
@@ -19,15 +19,15 @@ public final class MonotonicClock implements SteadyClock {
      * @param machine gives the start time
      * @param nanos such as {@link System#nanoTime()}
      */
-    public MonotonicClock(InstantSource machine, LongSupplier nanos) {
+    public SystemMonotonicClock(InstantSource machine, LongSupplier nanos) {
         this.machine = machine;
         this.start = machine.instant();
         this.nanos = nanos;
         this.startNanos = nanos.getAsLong();
     }
 
-    static MonotonicClock start() {
-        return new MonotonicClock(InstantSource.system(), System::nanoTime);
+    static SystemMonotonicClock start() {
+        return new SystemMonotonicClock(InstantSource.system(), System::nanoTime);
     }
 
     @Override
@@ -36,7 +36,7 @@ public final class MonotonicClock implements SteadyClock {
     }
 
     @Override
-    public Instant told(Instant moment) {
+    public Instant toWallClock(Instant moment) {
         return machine.instant().plus(Duration.between(instant(), moment));
     }
 }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class TimelineTest {
-    private final Timeline timeline = new Timeline(Sights.converged());
+class SandboxTimelineTest {
+    private final SandboxTimeline timeline = new SandboxTimeline(Sights.converged());
 
     private List<String> follow(Sight sight) {
         return timeline.follow(sight).stream().map(News::text).toList();
@@ -107,7 +107,7 @@ class TimelineTest {
     @Test
     void countsASingleVoter() {
         Sight one = new Sight("sandbox", 1, false, List.of(Sights.node(1, true)), List.of());
-        assertTrue(new Timeline(Sight.nothing("sandbox"))
+        assertTrue(new SandboxTimeline(Sight.nothing("sandbox"))
                 .follow(one).stream().anyMatch(news -> news.text().equals("healthy: the only instance has a voter")));
     }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Whether the group allows this node to become a member. */
-final class Standing {
-    private Standing() {}
+final class GroupAdmission {
+    private GroupAdmission() {}
 
     /** Empty if it does. */
     static Optional<Decision> ofSelf(Observation observation, Rule rule) {

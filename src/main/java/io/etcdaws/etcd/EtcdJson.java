@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Reads etcd's JSON. Zero values are absent, and 64-bit numbers are unsigned and may be text. */
-final class Json {
-    private Json() {}
+final class EtcdJson {
+    private EtcdJson() {}
 
     /**
      * Reads a JSON object.
@@ -42,7 +42,7 @@ final class Json {
         return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
     }
 
-    static boolean truth(JsonObject object, String field) {
+    static boolean readBoolean(JsonObject object, String field) {
         return text(object, field).equals("true");
     }
 
@@ -77,7 +77,7 @@ final class Json {
                     text(member, "name"),
                     peerUrls,
                     texts(member, "clientURLs"),
-                    truth(member, "isLearner")));
+                    readBoolean(member, "isLearner")));
         }
         return members;
     }

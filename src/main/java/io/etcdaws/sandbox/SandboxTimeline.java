@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds out what has happened between two states. */
-final class Timeline {
+final class SandboxTimeline {
     private Sight before;
     private Quorum quorum = Quorum.NOT_YET;
     private final Map<String, PastRound> lastRounds = new HashMap<>();
@@ -24,7 +24,7 @@ final class Timeline {
         LOST_FOR_GOOD
     }
 
-    Timeline(Sight before) {
+    SandboxTimeline(Sight before) {
         this.before = before;
     }
 

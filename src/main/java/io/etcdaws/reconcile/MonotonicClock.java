@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /** A monotonic clock. The machine's clock may be changed while etcd-aws runs. */
-public interface SteadyClock extends InstantSource {
+public interface MonotonicClock extends InstantSource {
     /** Converts an instant to the machine's clock, for people. */
-    Instant told(Instant moment);
+    Instant toWallClock(Instant moment);
 }
