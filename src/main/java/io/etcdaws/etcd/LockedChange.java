@@ -17,7 +17,6 @@ import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
-import io.etcdaws.membership.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -404,12 +403,8 @@ final class LockedChange extends Work {
     /** The parts of a member list that matter. Names and client URLs may change at a restart. */
     private static Set<List<Object>> shape(List<Member> members) {
         return members.stream()
-                .map(it -> List.<Object>of(it.id(), Set.copyOf(peerUrls(it)), it.learner()))
+                .map(it -> List.<Object>of(it.id(), Set.copyOf(it.peerUrlTexts()), it.learner()))
                 .collect(Collectors.toSet());
-    }
-
-    private static List<String> peerUrls(Member member) {
-        return member.peerUrls().stream().map(PeerUrl::text).toList();
     }
 
     private static List<String> plus(List<String> list, String one) {

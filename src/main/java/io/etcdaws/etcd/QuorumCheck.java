@@ -77,7 +77,7 @@ record QuorumCheck(
         if (back.isPresent()) {
             return Optional.of(back.get() + " answers again, so it was not removed");
         }
-        return change.keepsQuorum(basis.voters(), healthy)
+        return change.keepsQuorum(basis, healthy)
                 ? Optional.empty()
                 : Optional.of("too few healthy voters to " + change + ": the cluster could lose its quorum");
     }

@@ -43,7 +43,7 @@ final class Timeline {
         return journal.after(id);
     }
 
-    /** The cluster's health. After a failed round, the last one may not be true any more. */
+    /** The cluster's health. It is unknown after a failed round. */
     Answer answer() {
         return unknownSince.isEmpty() ? answer : new Answer(Mood.BUSY, "Unknown: the last round failed");
     }

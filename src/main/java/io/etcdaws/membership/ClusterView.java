@@ -131,7 +131,7 @@ public record ClusterView(
 
     /** Whether the remaining voters include a healthy quorum if the member is removed. */
     public boolean keepsQuorumWithout(Member member) {
-        List<Member> left = others(member);
+        List<Member> left = votersExcept(member);
         return healthyOf(left, 0) >= quorumOf(left.size());
     }
 
@@ -143,7 +143,7 @@ public record ClusterView(
     /** Whether the cluster keeps its quorum while this voter is unreachable. */
     public boolean keepsQuorumWhileAway(Member voter) {
         // The other voters are already connected.
-        return others(voter).stream().filter(this::healthy).count() >= quorumOf(voters().size());
+        return votersExcept(voter).stream().filter(this::healthy).count() >= quorumOf(voters().size());
     }
 
     /**
@@ -161,8 +161,10 @@ public record ClusterView(
         return change instanceof MembershipChange.Promote;
     }
 
-    private List<Member> others(Member member) {
-        return voters().stream().filter(voter -> !voter.equals(member)).toList();
+    List<Member> votersExcept(Member member) {
+        return voters().stream()
+                .filter(voter -> !voter.id().equals(member.id()))
+                .toList();
     }
 
     /** Whether the cluster tolerates as many failures as before while a new voter has not started. */

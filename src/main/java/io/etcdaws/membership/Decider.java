@@ -157,9 +157,7 @@ public final class Decider {
                     new Reason(
                             Rule.REPLACE_LOST_DISK,
                             lost + ", and etcd may still run here",
-                            List.of(
-                                    here.describe(),
-                                    own.details() + " " + view.stateOf(own).describe())));
+                            List.of(here.describe(), Describe.member(own, view))));
         }
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isPresent()) {
@@ -254,10 +252,7 @@ public final class Decider {
                                 Rule.START_AS_ADDED_MEMBER,
                                 member + " still lists another member at this node's address, so etcd would start"
                                         + " with the wrong id and stop",
-                                List.of(
-                                        "listed as " + own.details(),
-                                        member.details() + " "
-                                                + view.stateOf(member).describe()))));
+                                List.of("listed as " + own.details(), Describe.member(member, view)))));
     }
 
     private Decision restart(String why) {

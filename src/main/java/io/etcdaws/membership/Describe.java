@@ -43,11 +43,13 @@ public final class Describe {
                 .toList();
     }
 
-    /** Each member with what was seen of it. */
+    /** A member with what was seen of it. */
+    static String member(Member member, ClusterView view) {
+        return member.details() + " " + view.stateOf(member).describe();
+    }
+
     static List<String> members(ClusterView view) {
-        return view.members().stream()
-                .map(member -> member.details() + " " + view.stateOf(member).describe())
-                .toList();
+        return view.members().stream().map(member -> member(member, view)).toList();
     }
 
     /** Names the voters that do not count for the quorum; appended to a reason. */

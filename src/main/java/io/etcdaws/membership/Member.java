@@ -25,6 +25,10 @@ public record Member(MemberId id, String name, List<PeerUrl> peerUrls, List<Stri
         return !clientUrls.isEmpty();
     }
 
+    public List<String> peerUrlTexts() {
+        return peerUrls.stream().map(PeerUrl::text).toList();
+    }
+
     public boolean isAt(Address address) {
         return peerUrls.stream().anyMatch(url -> url.host().equals(address));
     }

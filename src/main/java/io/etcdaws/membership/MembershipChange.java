@@ -17,18 +17,10 @@ public sealed interface MembershipChange {
     boolean isInEffect(List<Member> members);
 
     /** Whether the healthy members are a quorum during and after this change. */
-    boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy);
+    boolean keepsQuorum(ClusterView view, Set<MemberId> healthy);
 
     private static long count(List<Member> members, Set<MemberId> healthy) {
         return members.stream().filter(it -> healthy.contains(it.id())).count();
-    }
-
-    private static List<Member> without(Member member, List<Member> members) {
-        return members.stream().filter(it -> !it.id().equals(member.id())).toList();
-    }
-
-    private static List<String> urls(Member member) {
-        return member.peerUrls().stream().map(PeerUrl::text).toList();
     }
 
     /** Adds a member that has not started yet. */
@@ -50,14 +42,16 @@ public sealed interface MembershipChange {
 
         @Override
         public boolean isInEffect(List<Member> members) {
-            return members.stream().anyMatch(it -> urls(it).contains(peerUrl.text()));
+            return members.stream().anyMatch(it -> it.peerUrlTexts().contains(peerUrl.text()));
         }
 
         @Override
-        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
             // The decision has already accepted that a cluster of one stops.
-            int size = learner || voters.size() == 1 ? voters.size() : voters.size() + 1;
-            return count(voters, healthy) >= ClusterView.quorumOf(size);
+            int size = learner || view.voters().size() == 1
+                    ? view.voters().size()
+                    : view.voters().size() + 1;
+            return count(view.voters(), healthy) >= ClusterView.quorumOf(size);
         }
     }
 
@@ -102,8 +96,8 @@ public sealed interface MembershipChange {
         }
 
         @Override
-        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
-            List<Member> others = without(member, voters);
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            List<Member> others = view.votersExcept(member);
             return count(others, healthy) >= ClusterView.quorumOf(others.size());
         }
     }
@@ -131,8 +125,9 @@ public sealed interface MembershipChange {
         }
 
         @Override
-        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
-            return count(voters, healthy) + count(List.of(member), healthy) >= ClusterView.quorumOf(voters.size() + 1);
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            return count(view.voters(), healthy) + count(List.of(member), healthy)
+                    >= ClusterView.quorumOf(view.voters().size() + 1);
         }
     }
 
@@ -159,15 +154,18 @@ public sealed interface MembershipChange {
         @Override
         public boolean isInEffect(List<Member> members) {
             return members.stream()
-                    .anyMatch(it -> it.id().equals(member.id()) && urls(it).equals(List.of(peerUrl.text())));
+                    .anyMatch(it ->
+                            it.id().equals(member.id()) && it.peerUrlTexts().equals(List.of(peerUrl.text())));
         }
 
         @Override
-        public boolean keepsQuorum(List<Member> voters, Set<MemberId> healthy) {
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
             // The other voters lose this member if the new URL is wrong. In a cluster of one or two, the decision is
             // certain that it is right.
-            return count(without(member, voters), healthy) >= ClusterView.quorumOf(voters.size())
-                    || (voters.size() <= 2 && count(voters, healthy) == voters.size());
+            return count(view.votersExcept(member), healthy)
+                            >= ClusterView.quorumOf(view.voters().size())
+                    || (view.voters().size() <= 2
+                            && count(view.voters(), healthy) == view.voters().size());
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
  * have data.
  */
 public sealed interface PeerState {
-    /** For people; follows the name of the peer. */
+    /** Describes this state for a log line, such as "does not run etcd". */
     String describe();
 
     /** The cluster that the peer reports. */

@@ -69,7 +69,7 @@ final class Removal {
 
     /** Why the removal would risk the quorum; empty if it does not. */
     static Optional<String> guardQuorum(Member member, ClusterView view) {
-        List<Member> left = votersLeft(member, view);
+        List<Member> left = view.votersExcept(member);
         return view.keepsQuorumWithout(member)
                 ? Optional.empty()
                 : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
@@ -139,19 +139,12 @@ final class Removal {
     }
 
     private static List<String> evidence(Member member, ClusterView view, Sighting sighting) {
-        return List.of(
-                member.details() + " " + view.stateOf(member).describe(),
-                Describe.sighting(sighting),
-                quorumWithout(member, view));
+        return List.of(Describe.member(member, view), Describe.sighting(sighting), quorumWithout(member, view));
     }
 
     static String quorumWithout(Member member, ClusterView view) {
-        List<Member> left = votersLeft(member, view);
+        List<Member> left = view.votersExcept(member);
         return "without it, " + left.stream().filter(view::healthy).count() + " of " + left.size()
                 + " voters are healthy, and " + ClusterView.quorumOf(left.size()) + " are a quorum";
-    }
-
-    private static List<Member> votersLeft(Member removed, ClusterView view) {
-        return view.voters().stream().filter(voter -> !voter.equals(removed)).toList();
     }
 }

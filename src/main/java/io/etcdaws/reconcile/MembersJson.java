@@ -3,7 +3,6 @@ package io.etcdaws.reconcile;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.Member;
-import io.etcdaws.membership.PeerUrl;
 import java.util.List;
 
 /** Members as JSON, with ids as in etcd's logs. */
@@ -16,9 +15,7 @@ public final class MembersJson {
             JsonObject json = new JsonObject();
             json.addProperty("id", member.id().toString());
             json.addProperty("name", member.name());
-            json.add(
-                    "peerUrls",
-                    texts(member.peerUrls().stream().map(PeerUrl::text).toList()));
+            json.add("peerUrls", texts(member.peerUrlTexts()));
             json.add("clientUrls", texts(member.clientUrls()));
             json.addProperty("learner", member.learner());
             array.add(json);

@@ -49,8 +49,8 @@ final class Narrator {
         if (!log.isInfoEnabled()) {
             return;
         }
-        List<String> lines = Describe.observation(observation);
         List<String> seen = Describe.observation(withoutErrors(observation));
+        List<String> lines = seenBefore.containsAll(seen) ? List.of() : Describe.observation(observation);
         for (int i = 0; i < lines.size(); i++) {
             if (!seenBefore.contains(seen.get(i))) {
                 log.info(lines.get(i));

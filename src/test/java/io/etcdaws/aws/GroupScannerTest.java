@@ -224,7 +224,7 @@ class GroupScannerTest {
     }
 
     @Test
-    void countsAttemptsAgainForEachRequest() {
+    void countsAttemptsSeparatelyForEachRequest() {
         failsAfterTheLastAttempt();
         failsAfterTheLastAttempt();
     }

@@ -57,7 +57,7 @@ class LeadershipTransferTest {
     }
 
     @Test
-    void isRefusedButNeverPermanentlyIfEtcdCannotDoIt() {
+    void isRefusedTemporarilyIfEtcdCannotDoIt() {
         etcd.movesTakeEffect = false;
         for (Kind kind : List.of(Kind.UNSUPPORTED, Kind.NOT_NOW, Kind.DENIED)) {
             etcd.moveFailure = Optional.of(new EtcdException(kind, "etcd says " + kind));

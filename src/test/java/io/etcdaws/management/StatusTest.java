@@ -73,7 +73,7 @@ class StatusTest {
     }
 
     @Test
-    void reportsANoticeAndOfAConfigurationThatWasRefused() {
+    void reportsANoticeAndARefusedConfiguration() {
         Notice notice = new Notice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon");
         status.ended(Sights.round(
                 1, Sights.observation("InService", Optional.of(notice), Sights.peers()), Sights.converged()));

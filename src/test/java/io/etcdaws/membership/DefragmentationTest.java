@@ -78,7 +78,7 @@ class DefragmentationTest {
         "3.7.0, true",
         "3.3.27, false"
     })
-    void neverRunsOnReleasesIfItCanCorruptData(String version, boolean safe) {
+    void neverRunsOnReleasesThatCanCorruptData(String version, boolean safe) {
         String database = "database 300/100 version " + version;
 
         assertEquals(safe ? "Defragment 2" : "Wait", next(scene(database, database, database), 2_000));
