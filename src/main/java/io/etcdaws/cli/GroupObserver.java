@@ -88,7 +88,7 @@ final class GroupObserver implements AutoCloseable {
         return EtcdException.await(client().snapshot(endpoint(address)));
     }
 
-    /** Restores snapshots on this machine as a test. */
+    /** Restores snapshots on this machine in a drill. */
     Drill drill() throws CredentialsException {
         return Assembly.drill(client(), settings.etcd());
     }

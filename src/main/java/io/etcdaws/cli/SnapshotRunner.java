@@ -70,7 +70,7 @@ final class SnapshotRunner {
             switch (command.task()) {
                 case SAVE -> save(snapshots, observer, seen);
                 case LIST -> list(snapshots, command.invocation().output());
-                case VERIFY -> results.println(snapshots.test(find(snapshots, target), observer.drill(), seen));
+                case VERIFY -> results.println(snapshots.drill(find(snapshots, target), observer.drill(), seen));
                 case PRUNE -> snapshots.prune(snapshots.now(), id -> results.println("deleted " + id));
             }
         }

@@ -49,7 +49,7 @@ public record Backups(Optional<String> location, Optional<SnapshotId> newest, Op
     private static Condition drillFailed(String why) {
         return new Condition(
                 Kind.DRILL_FAILED,
-                "a snapshot could not be restored in a test: " + why,
+                "a snapshot could not be restored in a drill: " + why,
                 "correct this, then run etcd-aws snapshot verify");
     }
 

@@ -27,7 +27,7 @@ public final class Checkup {
      * @param slowWrites the share of writes to it that took longer than a heartbeat
      * @param quota of the databases
      * @param connections the members that each member is connected to, as its own metrics say
-     * @param lastDrill when a snapshot was last restored as a test
+     * @param lastDrill when a snapshot was last restored in a drill
      */
     public record Facts(
             Instant now,
@@ -91,7 +91,7 @@ public final class Checkup {
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
             case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
-            case DRILL_FAILED -> "restore test";
+            case DRILL_FAILED -> "restore drill";
             case CERTIFICATE_EXPIRES -> "certificates";
         };
     }
@@ -259,14 +259,14 @@ public final class Checkup {
                         .filter(last -> last.plus(MOST_WITHOUT_DRILL).isAfter(facts.now()))
                         .isEmpty()) {
             fail(
-                    "restore test",
+                    "restore drill",
                     facts.lastDrill()
-                            .map(last -> "no snapshot was restored as a test since " + last)
-                            .orElse("no snapshot was ever restored as a test"),
+                            .map(last -> "no snapshot was restored in a drill since " + last)
+                            .orElse("no snapshot was ever restored in a drill"),
                     "etcd-aws snapshot verify");
         }
         end(
-                "restore test",
+                "restore drill",
                 facts.lastDrill()
                         .map(last -> "the last one was good, on " + last)
                         .orElse("none is due yet"));

@@ -196,11 +196,11 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         }
         nextDrill = now.plus(AFTER_FAILED_DRILL);
         try {
-            log.info("{}", snapshots.test(snapshot, parts.drill(), seen));
+            log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
         } catch (Drill.Skipped e) {
-            log.info("snapshot {} was not restored as a test: {}", snapshot.id(), e.getMessage());
+            log.info("snapshot {} was not restored in a drill: {}", snapshot.id(), e.getMessage());
         } catch (IOException | RuntimeException e) {
-            log.debug("the restore of snapshot {} as a test has failed", snapshot.id(), e);
+            log.debug("the restore of snapshot {} in a drill has failed", snapshot.id(), e);
         }
         failedDrill = snapshots.failedDrill();
     }
@@ -213,7 +213,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
                         : failure.toString());
         if (!reason.equals(problem)) {
             log.warn(
-                    "cannot save or test snapshots: {}; trying again in {}",
+                    "cannot save a snapshot or run a drill: {}; trying again in {}",
                     reason.get(),
                     Describe.duration(parts.interval().dividedBy(10)));
         }

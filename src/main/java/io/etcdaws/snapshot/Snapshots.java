@@ -207,11 +207,11 @@ public final class Snapshots {
     }
 
     /**
-     * Restores a snapshot as a test, and notes the result for all nodes.
+     * Restores a snapshot in a drill, and notes the result for all nodes.
      *
      * @return what was found, for people
      */
-    public String test(Snapshot snapshot, Drill drill, Observation seen) throws IOException, Drill.Skipped {
+    public String drill(Snapshot snapshot, Drill drill, Observation seen) throws IOException, Drill.Skipped {
         try {
             String report = drill.run(this, snapshot, seen);
             note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));

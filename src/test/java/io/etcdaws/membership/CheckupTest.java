@@ -201,10 +201,10 @@ class CheckupTest {
     @Test
     void findsWhatIsWrongWithTheSnapshots() {
         lastDrill = NOW.minus(Duration.ofDays(15));
-        assertEquals(List.of("restore test: etcd-aws snapshot verify"), failing(scene()));
+        assertEquals(List.of("restore drill: etcd-aws snapshot verify"), failing(scene()));
         lastDrill = NOW;
         failedDrill = Optional.of("etcd does not start");
-        assertEquals(List.of("restore test: correct this, then run"), failing(scene()));
+        assertEquals(List.of("restore drill: correct this, then run"), failing(scene()));
         failedDrill = Optional.empty();
         newest = Optional.empty();
         assertEquals(List.of("snapshots: etcd-aws snapshot save"), failing(scene()));

@@ -157,7 +157,7 @@ class SnapshotKeeperTest {
         assertEquals(1, snapshots.list().size());
 
         Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
-        snapshots.test(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
+        snapshots.drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
         now = now.plus(Duration.ofMinutes(30));
         round();
         assertEquals(Optional.empty(), told.get(1).condition());
