@@ -8,9 +8,9 @@ import io.etcdaws.membership.Defragmentation;
 import io.etcdaws.membership.MaintenanceStep;
 import io.etcdaws.membership.MaintenanceStep.Defragment;
 import io.etcdaws.membership.MaintenanceStep.EndAlarm;
-import io.etcdaws.membership.MaintenanceStep.HandOver;
 import io.etcdaws.membership.MaintenanceStep.Nothing;
 import io.etcdaws.membership.MaintenanceStep.RestartEtcd;
+import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.Observation;
@@ -116,7 +116,7 @@ final class MaintenanceRunner {
 
     private void take(PlannedStep planned) {
         results.println(planned.step().toString());
-        EtcdException.await(defragmenter.take(planned.step(), planned.seen()));
+        defragmenter.take(planned.step(), planned.seen());
     }
 
     private void defragment() throws CommandFailed, InterruptedException {
@@ -165,7 +165,7 @@ final class MaintenanceRunner {
     /** Returns whether etcd was restarted. Meanwhile no other node restarts its own, or changes the members. */
     private boolean restartUnder(MembershipLock lock) throws CommandFailed, InterruptedException, IOException {
         PlannedStep planned = look(RollingRestart::next);
-        if (planned.step() instanceof HandOver) {
+        if (planned.step() instanceof TransferLeadership) {
             take(planned);
             planned = look(RollingRestart::next);
         }

@@ -3,10 +3,8 @@ package io.etcdaws.etcd;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.MaintenanceStep;
-import io.etcdaws.membership.MaintenanceStep.Defragment;
-import io.etcdaws.membership.MaintenanceStep.EndAlarm;
-import io.etcdaws.membership.MaintenanceStep.HandOver;
 import io.etcdaws.membership.MaintenanceStep.Nothing;
+import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
@@ -36,7 +34,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
     /**
      * An old leader reports the writes that it dropped after 7 s. If it were defragmented before, their clients would wait for both.
      */
-    private static final Executor AFTER_HAND_OVER = CompletableFuture.delayedExecutor(8, TimeUnit.SECONDS);
+    private static final Executor AFTER_TRANSFER = CompletableFuture.delayedExecutor(8, TimeUnit.SECONDS);
 
     /** The smallest quota of the members' databases; empty if a member does not report its own. */
     public CompletionStage<OptionalLong> quota(Observation seen) {
@@ -97,9 +95,9 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             if (!lock.isHeld() && isNone(plan.apply(lookAgain(seen)))) {
                 return new Wait("another member is out of service");
             }
-            EtcdException.await(take(step, now));
-            if (step instanceof HandOver) {
-                EtcdException.await(CompletableFuture.runAsync(() -> {}, AFTER_HAND_OVER));
+            take(step, now);
+            if (step instanceof TransferLeadership) {
+                EtcdException.await(CompletableFuture.runAsync(() -> {}, AFTER_TRANSFER));
             }
             return step;
         }
@@ -118,19 +116,29 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
         return seen.with(peers);
     }
 
-    /** Completes when the step has been taken. */
-    public CompletionStage<Void> take(MaintenanceStep step, Observation seen) {
-        if (step instanceof Defragment defragment) {
-            return client.defragment(endpoint(defragment.member(), seen));
-        }
-        if (step instanceof HandOver handOver) {
-            return client.moveLeader(
-                    endpoint(handOver.leader(), seen), handOver.to().id());
-        }
-        if (step instanceof EndAlarm) {
-            return client.endNoSpace(voter(seen));
-        }
-        throw new IllegalArgumentException("not a step of a defragmentation: " + step);
+    /** Blocks until the step has been taken. */
+    public void take(MaintenanceStep step, Observation seen) {
+        step.take(new MaintenanceStep.Actions() {
+            @Override
+            public void transferLeadership(Member leader, Member to) {
+                EtcdException.await(client.transferLeadership(endpoint(leader, seen), to.id()));
+            }
+
+            @Override
+            public void defragment(Member member) {
+                EtcdException.await(client.defragment(endpoint(member, seen)));
+            }
+
+            @Override
+            public void endAlarm() {
+                EtcdException.await(client.endNoSpace(voter(seen)));
+            }
+
+            @Override
+            public void restartEtcd() {
+                throw new IllegalArgumentException("not a step of a defragmentation: " + step);
+            }
+        });
     }
 
     /** One of the voters, all of which serve whenever a step is due. */

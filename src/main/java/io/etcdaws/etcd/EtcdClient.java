@@ -96,7 +96,7 @@ public interface EtcdClient {
      *
      * @param leader the present leader, the only one that can do it
      */
-    CompletionStage<Void> moveLeader(Endpoint leader, MemberId target);
+    CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target);
 
     /** How many bytes a member has received from another one since its start. */
     CompletionStage<Long> received(Endpoint by, MemberId from);

@@ -93,8 +93,8 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Void> moveLeader(Endpoint leader, MemberId target) {
-        return call(leader, api -> api.moveLeader(target));
+    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+        return call(leader, api -> api.transferLeadership(target));
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Transfers the leadership to another voter. It needs no lock, because two transfers at once only cause two elections.
@@ -53,7 +52,7 @@ final class LeadershipTransfer extends Work {
     }
 
     private CompletionStage<ChangeOutcome> move(List<PeerState> seen) {
-        Optional<Serving> heir = ofThisCluster(seen)
+        Optional<Serving> heir = basis.servingAmong(seen)
                 .filter(it -> it.self().equals(to.id()) && it.healthy() && !it.learner())
                 .findFirst();
         if (heir.isEmpty()) {
@@ -65,7 +64,7 @@ final class LeadershipTransfer extends Work {
         if (!maySend()) {
             return done(new Refused("timed out before it was sent", false));
         }
-        return client.moveLeader(leader, to.id())
+        return client.transferLeadership(leader, to.id())
                 .handle((moved, failure) ->
                         failure == null ? whoLeads("etcd confirmed it") : judge(EtcdException.of(failure)))
                 .thenCompose(stage -> stage);
@@ -83,7 +82,7 @@ final class LeadershipTransfer extends Work {
         Set<Endpoint> both = new LinkedHashSet<>(ClientUrls.of(to, List.of(leader)));
         both.add(leader);
         return look(both).thenApply(seen -> {
-            Set<MemberId> leaders = ofThisCluster(seen)
+            Set<MemberId> leaders = basis.servingAmong(seen)
                     .flatMap(it -> it.leader().stream())
                     .collect(Collectors.toCollection(LinkedHashSet::new));
             if (leaders.contains(to.id())) {
@@ -99,12 +98,6 @@ final class LeadershipTransfer extends Work {
         Map<Endpoint, Duration> asked = new LinkedHashMap<>();
         places.forEach(place -> asked.put(place, probeDeadline));
         return client.probe(asked).thenApply(seen -> List.copyOf(seen.values()));
-    }
-
-    private Stream<Serving> ofThisCluster(List<PeerState> seen) {
-        return seen.stream()
-                .flatMap(state -> state instanceof Serving serving ? Stream.of(serving) : Stream.empty())
-                .filter(serving -> serving.cluster().equals(basis.id()));
     }
 
     private static String describe(List<PeerState> seen) {

@@ -15,11 +15,15 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
+import io.etcdaws.membership.QuorumCheck;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -58,7 +62,10 @@ final class LockedChange extends Work {
 
     private static final Duration TEN_HEARTBEATS = Duration.ofSeconds(1);
 
-    static final Duration LONGEST_RELEASE = Duration.ofSeconds(1);
+    /** A member that is back answers at once. */
+    private static final Duration DEAD_MEMBER_PROBE = Duration.ofMillis(500);
+
+    private static final Duration LONGEST_RELEASE = Duration.ofSeconds(1);
 
     /**
      * The members that take part in the change.
@@ -233,7 +240,7 @@ final class LockedChange extends Work {
                                                     + " is not safe: the member may serve, and only this node cannot reach it. Open"
                                                     + " ports 2379 and 2380 between the two",
                                             false))
-                                    : handOver(route).thenCompose(ignored -> lookAgain(route)));
+                                    : transferLeadership(route).thenCompose(ignored -> lookAgain(route)));
                 })
                 .thenCompose(stage -> stage);
     }
@@ -258,7 +265,7 @@ final class LockedChange extends Work {
                 : CompletableFuture.completedFuture(OptionalLong.empty());
     }
 
-    private CompletionStage<Void> handOver(Route route) {
+    private CompletionStage<Void> transferLeadership(Route route) {
         boolean liveLeader = change instanceof Remove remove
                 && basis.leader().filter(remove.member().id()::equals).isPresent()
                 && basis.healthy(remove.member());
@@ -266,17 +273,31 @@ final class LockedChange extends Work {
             return CompletableFuture.completedFuture(null);
         }
         // If it fails, the removal only costs an election.
-        return client.moveLeader(route.removed().get(), route.senderId().get()).handle((moved, failure) -> null);
+        return client.transferLeadership(route.removed().get(), route.senderId().get())
+                .handle((moved, failure) -> null);
     }
 
     private CompletionStage<ChangeOutcome> lookAgain(Route route) {
-        passed("handed over");
+        passed("transferred");
         Supplier<Duration> sinceLook = pause.elapsedTime().start();
-        return new QuorumCheck(client, change, basis, via, probeDeadline)
-                .objection()
+        QuorumCheck check = new QuorumCheck(change, basis);
+        return client.probe(peersToProbe(check))
+                .thenApply(states -> check.objection(List.copyOf(states.values())))
                 .thenApply(objection -> objection.or(() -> tooOld(sinceLook.get())))
                 .thenCompose(
                         objection -> objection.isPresent() ? done(new Refused(objection.get(), false)) : make(route));
+    }
+
+    private Map<Endpoint, Duration> peersToProbe(QuorumCheck check) {
+        Map<Endpoint, Duration> peers = new LinkedHashMap<>();
+        via.forEach(peer -> peers.put(peer, probeDeadline));
+        if (change instanceof Promote promote) {
+            ClientUrls.of(promote.member(), via).forEach(peer -> peers.put(peer, probeDeadline));
+        }
+        Duration brief = probeDeadline.compareTo(DEAD_MEMBER_PROBE) < 0 ? probeDeadline : DEAD_MEMBER_PROBE;
+        check.removedAsDead()
+                .ifPresent(dead -> ClientUrls.of(dead, via).forEach(peer -> peers.putIfAbsent(peer, brief)));
+        return peers;
     }
 
     /** Why the probe or the lock is too old; empty if they are not. */

@@ -56,7 +56,7 @@ interface MembersApi {
 
     CompletionStage<List<Member>> change(MembershipChange change);
 
-    CompletionStage<Void> moveLeader(MemberId target);
+    CompletionStage<Void> transferLeadership(MemberId target);
 
     CompletionStage<LockAttempt> lock(String holder, Duration timeToLive);
 

@@ -42,7 +42,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
      * @param to the next leader
      * @param leader the present leader
      */
-    public record HandOver(Member to, ClusterView basis, Endpoint leader, ActorRef<ChangeOutcome> replyTo)
+    public record TransferLeadership(Member to, ClusterView basis, Endpoint leader, ActorRef<ChangeOutcome> replyTo)
             implements Command {}
 
     private record Ended(Work work, ChangeOutcome outcome) implements Command {}
@@ -92,7 +92,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Apply.class, this::onApply)
-                .onMessage(HandOver.class, this::onHandOver)
+                .onMessage(TransferLeadership.class, this::onTransfer)
                 .onMessage(Ended.class, ended -> finish(ended.work(), ended.outcome()))
                 .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
                 .onSignal(PostStop.class, this::onPostStop)
@@ -106,7 +106,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
                 message.replyTo());
     }
 
-    private Behavior<Command> onHandOver(HandOver message) {
+    private Behavior<Command> onTransfer(TransferLeadership message) {
         return begin(
                 new LeadershipTransfer(client, pause, message.to(), message.basis(), message.leader(), lastLook),
                 message.replyTo());

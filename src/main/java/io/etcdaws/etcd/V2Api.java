@@ -123,7 +123,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     @Override
-    public CompletionStage<Void> moveLeader(MemberId target) {
+    public CompletionStage<Void> transferLeadership(MemberId target) {
         return MembersApi.unsupported("the v2 API cannot transfer the leadership");
     }
 

@@ -118,7 +118,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     @Override
-    public CompletionStage<Void> moveLeader(MemberId target) {
+    public CompletionStage<Void> transferLeadership(MemberId target) {
         return call("/maintenance/transfer-leadership", withId("targetID", target.toDecimal()))
                 .thenAccept(reply -> {});
     }

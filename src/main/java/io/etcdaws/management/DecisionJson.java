@@ -8,10 +8,10 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.LeaveToOther;
-import io.etcdaws.membership.Decision.MoveLeadership;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.Decision.WritePeersFile;
@@ -76,7 +76,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     @Override
-    public DecisionJson on(MoveLeadership move) {
+    public DecisionJson on(TransferLeadership move) {
         return with("to", move.to());
     }
 

@@ -2,7 +2,7 @@ package io.etcdaws.management;
 
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.MoveLeadership;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
@@ -144,7 +144,7 @@ public final class Readiness implements Health, RoundListener {
                 .filter(it -> it.kind() != Notice.Kind.AT_RISK)
                 .map(Notice::detail);
         Optional<String> decided = known.decision()
-                .filter(decision -> !(decision instanceof MoveLeadership))
+                .filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule() == Rule.LEAVE_CLUSTER)
                 .map(reason -> reason.why());

@@ -54,6 +54,13 @@ public record ClusterView(
         return Objects.requireNonNull(states.get(member.id()), "a member without a state");
     }
 
+    /** The peers that serve this cluster. Another cluster with the same token may have the same member ids. */
+    public Stream<PeerState.Serving> servingAmong(List<PeerState> peers) {
+        return peers.stream()
+                .flatMap(peer -> peer instanceof PeerState.Serving serving ? Stream.of(serving) : Stream.empty())
+                .filter(serving -> serving.cluster().equals(id));
+    }
+
     /** Whether a probe saw the member serve this cluster with quorum. */
     public boolean healthy(Member member) {
         return stateOf(member) instanceof PeerState.Serving serving && serving.healthy();

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param markRefused whether AWS does not allow the mark
  * @param lifecycleHandled whether the lifecycle action of this instance's present state is completed, or is not
  *     ours
- * @param handedOver whether the leadership was already transferred because of the notice
+ * @param transferred whether the leadership was already transferred because of the notice
  */
 public record Continuity(
         boolean settled,
@@ -32,7 +32,7 @@ public record Continuity(
         Optional<Instant> unmarkedSince,
         boolean markRefused,
         boolean lifecycleHandled,
-        boolean handedOver) {
+        boolean transferred) {
     /**
      * A change that is another node's turn to make.
      *
@@ -59,7 +59,7 @@ public record Continuity(
     }
 
     /** The same with the latest termination notice. */
-    public Continuity withNotice(Optional<Notice> heard, Instant at, boolean handedOverSince) {
+    public Continuity withNotice(Optional<Notice> heard, Instant at, boolean transferred) {
         return new Continuity(
                 settled,
                 clusterSeen,
@@ -71,7 +71,7 @@ public record Continuity(
                 unmarkedSince,
                 markRefused,
                 lifecycleHandled,
-                handedOverSince);
+                transferred);
     }
 
     /** For a first round. */

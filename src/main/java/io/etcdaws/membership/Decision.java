@@ -46,7 +46,7 @@ public sealed interface Decision {
 
         R on(Converged converged);
 
-        R on(MoveLeadership move);
+        R on(TransferLeadership move);
 
         R on(WriteMark mark);
 
@@ -170,7 +170,7 @@ public sealed interface Decision {
      * @param to the next leader
      * @param basis the cluster that the decision is based on
      */
-    record MoveLeadership(Member to, ClusterView basis, Reason reason) implements Decision {
+    record TransferLeadership(Member to, ClusterView basis, Reason reason) implements Decision {
         @Override
         public String summary() {
             return "transfer the leadership to " + to;

@@ -2,8 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.MaintenanceStep.Defragment;
 import io.etcdaws.membership.MaintenanceStep.EndAlarm;
-import io.etcdaws.membership.MaintenanceStep.HandOver;
 import io.etcdaws.membership.MaintenanceStep.Nothing;
+import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import io.etcdaws.membership.PeerState.Serving;
 import java.util.Comparator;
@@ -113,7 +113,7 @@ public final class Defragmentation {
             return new Wait(obstacle.get());
         }
         return view.leads(next.get()) && inOrder.size() > 1
-                ? new HandOver(next.get(), inOrder.get(0))
+                ? new TransferLeadership(next.get(), inOrder.get(0))
                 : new Defragment(next.get(), databaseOf(next.get()));
     }
 

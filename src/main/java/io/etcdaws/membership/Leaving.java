@@ -8,7 +8,7 @@ import io.etcdaws.membership.ClusterFinder.WithoutQuorum;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.HoldLifecycle;
-import io.etcdaws.membership.Decision.MoveLeadership;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice.Kind;
@@ -206,7 +206,7 @@ public final class Leaving {
                                 .instanceOf(voter)
                                 .map(Instance::expected)
                                 .orElse(true))
-                .<Decision>map(heir -> new MoveLeadership(
+                .<Decision>map(heir -> new TransferLeadership(
                         heir,
                         view,
                         reason("this instance is terminating and its member is the leader, but it cannot leave: "
@@ -244,8 +244,8 @@ public final class Leaving {
         }
         // Only once: otherwise at-risk nodes would keep swapping leadership.
         return chooseNextLeader(own.get(), view, voter -> expected(voter, observation))
-                .filter(heir -> !observation.continuity().handedOver())
-                .map(heir -> new MoveLeadership(
+                .filter(heir -> !observation.continuity().transferred())
+                .map(heir -> new TransferLeadership(
                         heir, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 

@@ -1,7 +1,7 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.MaintenanceStep.HandOver;
 import io.etcdaws.membership.MaintenanceStep.RestartEtcd;
+import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import java.util.Optional;
 
@@ -38,7 +38,7 @@ public final class RollingRestart {
         Optional<Member> heir =
                 view.voters().stream().filter(voter -> !voter.equals(own.get())).findFirst();
         return view.leads(own.get()) && heir.isPresent()
-                ? new HandOver(own.get(), heir.get())
+                ? new TransferLeadership(own.get(), heir.get())
                 : new RestartEtcd(own.get());
     }
 }

@@ -10,10 +10,10 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.LeaveToOther;
-import io.etcdaws.membership.Decision.MoveLeadership;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Visitor;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
@@ -298,17 +298,17 @@ final class Enactor implements Visitor<Optional<Next>> {
     }
 
     @Override
-    public Optional<Next> on(MoveLeadership move) {
+    public Optional<Next> on(TransferLeadership move) {
         begin("transferring the leadership to " + move.to());
         changer.orElseThrow()
-                .tell(new MembershipChanger.HandOver(
+                .tell(new MembershipChanger.TransferLeadership(
                         move.to(),
                         move.basis(),
                         // Only the leader's node decides this, and the leader is the first healthy voter.
                         observed.orElseThrow().healthyVoters(move.basis()).get(0),
                         replies(ChangeOutcome.class, outcome -> {
                             if (outcome instanceof ChangeOutcome.Changed) {
-                                run.change(Situation::asHandedOver);
+                                run.change(Situation::asTransferred);
                             }
                             return changed(outcome);
                         })));

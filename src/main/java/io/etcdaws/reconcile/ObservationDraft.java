@@ -234,7 +234,7 @@ final class ObservationDraft {
                 periodic.unmarkedSince(),
                 situation.markRefused(),
                 state.isPresent() && state.equals(situation.handled()),
-                situation.handedOver());
+                situation.transferred());
     }
 
     /** Empty in one-shot mode, which has no earlier answer. */

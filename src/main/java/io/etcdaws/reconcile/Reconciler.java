@@ -485,7 +485,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         noticedMeanwhile = false;
         Situation situation = run.situation();
         return observed.with(
-                seen.continuity().withNotice(situation.notice(), situation.noticedAt(), situation.handedOver()));
+                seen.continuity().withNotice(situation.notice(), situation.noticedAt(), situation.transferred()));
     }
 
     /** A plan only waits for time to pass, so that it can show what happens then. */

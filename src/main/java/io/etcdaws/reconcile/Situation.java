@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param settled whether it has put the peers file in place
  * @param notice the termination notice of this instance
  * @param markRefused whether AWS does not allow the group's mark
- * @param handedOver whether it has transferred the leadership because of the notice
+ * @param transferred whether it has transferred the leadership because of the notice
  * @param handled the lifecycle state whose action is completed, or is not ours
  */
 record Situation(
@@ -19,26 +19,26 @@ record Situation(
         Optional<Notice> notice,
         Instant noticedAt,
         boolean markRefused,
-        boolean handedOver,
+        boolean transferred,
         Optional<LifecycleState> handled) {
     static Situation blank() {
         return new Situation(false, Optional.empty(), Instant.MAX, false, false, Optional.empty());
     }
 
     Situation asSettled() {
-        return new Situation(true, notice, noticedAt, markRefused, handedOver, handled);
+        return new Situation(true, notice, noticedAt, markRefused, transferred, handled);
     }
 
     /** A new notice resets what was done for the old one. */
     Situation with(Optional<Notice> heard, Instant now) {
-        return new Situation(settled, heard, now, markRefused, handedOver && heard.equals(notice), handled);
+        return new Situation(settled, heard, now, markRefused, transferred && heard.equals(notice), handled);
     }
 
     Situation withMarkRefused() {
-        return new Situation(settled, notice, noticedAt, true, handedOver, handled);
+        return new Situation(settled, notice, noticedAt, true, transferred, handled);
     }
 
-    Situation asHandedOver() {
+    Situation asTransferred() {
         return new Situation(settled, notice, noticedAt, markRefused, true, handled);
     }
 
@@ -46,10 +46,10 @@ record Situation(
     Situation shown(Optional<LifecycleState> state) {
         return handled.equals(state)
                 ? this
-                : new Situation(settled, notice, noticedAt, markRefused, handedOver, Optional.empty());
+                : new Situation(settled, notice, noticedAt, markRefused, transferred, Optional.empty());
     }
 
     Situation withHandled(Optional<LifecycleState> state) {
-        return new Situation(settled, notice, noticedAt, markRefused, handedOver, state);
+        return new Situation(settled, notice, noticedAt, markRefused, transferred, state);
     }
 }

@@ -227,9 +227,9 @@ final class FakeEtcd implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Void> moveLeader(Endpoint leader, MemberId target) {
+    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
         return atGate("move", () -> {
-            log.add(leader + " hand over to " + target);
+            log.add(leader + " transfer to " + target);
             beforeMove.run();
             if (movesTakeEffect) {
                 leads = target;

@@ -99,7 +99,7 @@ class HttpEtcdClientCallsTest {
         await(client.change(etcd.endpoint(), new Add(NEW_URL, false)));
         await(client.change(etcd.endpoint(), new Remove(member(LARGE_ID))));
         await(client.change(etcd.endpoint(), new Promote(member(LARGE_ID))));
-        await(client.moveLeader(etcd.endpoint(), LARGE_ID));
+        await(client.transferLeadership(etcd.endpoint(), LARGE_ID));
         await(client.change(etcd.endpoint(), new Update(member(LARGE_ID), NEW_URL)));
         assertEquals(
                 List.of(

@@ -24,10 +24,10 @@ class LeadershipTransferTest {
     private final List<Duration> pauses = new ArrayList<>();
 
     @Test
-    void looksAtTheVoterHandsOverAndReadsBackWithoutTheLock() {
+    void looksAtTheVoterTransfersTheLeadershipAndReadsBackWithoutTheLock() {
         Changed outcome = assertInstanceOf(Changed.class, run(transfer(2)));
         assertEquals(etcd.list(), outcome.after());
-        assertEquals(List.of("10.0.0.1 hand over to 2"), etcd.log);
+        assertEquals(List.of("10.0.0.1 transfer to 2"), etcd.log);
         assertEquals(new MemberId(2), etcd.leads);
         assertEquals(List.of(), pauses);
     }

@@ -73,7 +73,7 @@ class LockedChangeTest {
     }
 
     @Test
-    void removesTheLeaderThroughAnotherMemberAfterItHandedOver() {
+    void removesTheLeaderThroughAnotherMemberAfterItTransferredTheLeadership() {
         assertInstanceOf(Changed.class, apply(new Remove(member(1, false))));
         assertEquals(
                 List.of(
@@ -81,7 +81,7 @@ class LockedChangeTest {
                         "10.0.0.2 list",
                         "10.0.0.2 lock",
                         "10.0.0.2 list through quorum",
-                        "10.0.0.1 hand over to 2",
+                        "10.0.0.1 transfer to 2",
                         "10.0.0.2 remove 1",
                         "10.0.0.2 unlock"),
                 etcd.log);
@@ -158,7 +158,7 @@ class LockedChangeTest {
 
     @Test
     void reportsAllStepsInOrderIncludingSkippedOnes() {
-        List<String> steps = List.of("locked", "compared", "handed over", "checked", "sent", "read back", "unlocked");
+        List<String> steps = List.of("locked", "compared", "transferred", "checked", "sent", "read back", "unlocked");
         assertEquals(steps, stepsOf(() -> apply(ADD_4)));
         assertEquals(steps, stepsOf(() -> apply(new Remove(member(1, false)))));
         etcd.changeFailure = failure(Kind.TIMED_OUT);

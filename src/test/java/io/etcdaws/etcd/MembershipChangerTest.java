@@ -11,7 +11,7 @@ import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.MembershipChanger.Apply;
-import io.etcdaws.etcd.MembershipChanger.HandOver;
+import io.etcdaws.etcd.MembershipChanger.TransferLeadership;
 import io.etcdaws.membership.MembershipChange.Remove;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,32 +68,32 @@ class MembershipChangerTest {
     }
 
     @Test
-    void handsLeadershipOverAndRepliesHowThatEnded() {
+    void transfersTheLeadershipAndRepliesHowThatEnded() {
         ActorRef<MembershipChanger.Command> changer = spawn();
-        changer.tell(handOver());
+        changer.tell(transfer());
         assertInstanceOf(Changed.class, caller.receiveMessage());
         assertFalse(etcd.log.contains("10.0.0.1 lock"));
     }
 
     @Test
-    void handsNothingOverDuringAChange() {
+    void transfersNothingDuringAChange() {
         etcd.hangsAt = "lock";
         ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(removal(3));
-        changer.tell(handOver());
+        changer.tell(transfer());
         assertInstanceOf(Refused.class, caller.receiveMessage());
     }
 
     @Test
-    void aHandOverThatHangsIsUncertainAtTheDeadline() {
+    void aTransferThatHangsIsUncertainAtTheDeadline() {
         etcd.hangsAt = "move";
-        spawn().tell(handOver());
+        spawn().tell(transfer());
         time.timePasses(LONGEST);
         assertInstanceOf(Uncertain.class, caller.receiveMessage());
     }
 
-    private HandOver handOver() {
-        return new HandOver(member(2, false), etcd.view(), FakeEtcd.endpoint(1), caller.ref());
+    private TransferLeadership transfer() {
+        return new TransferLeadership(member(2, false), etcd.view(), FakeEtcd.endpoint(1), caller.ref());
     }
 
     @Test

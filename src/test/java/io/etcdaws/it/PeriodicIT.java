@@ -238,7 +238,7 @@ class PeriodicIT extends SharedGroupTest {
     }
 
     @Test
-    void theLeaderOnAnInstanceAtRiskHandsOverAndLeavesWhenItsReplacementVotes() {
+    void theLeaderOnAnInstanceAtRiskTransfersTheLeadershipAndLeavesWhenItsReplacementVotes() {
         LiveGroup live = live();
         LabNode leaving = live.leader();
         live.aws().recommendRebalance(leaving.id());

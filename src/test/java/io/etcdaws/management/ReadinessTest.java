@@ -126,7 +126,8 @@ class ReadinessTest {
         readiness.ended(Sights.round(
                 5,
                 Sights.observation("InService", Optional.of(atRisk), Sights.peers()),
-                new Decision.MoveLeadership(Sights.MEMBERS.get(1), cluster.view(), Sights.reason(Rule.LEAVE_CLUSTER))));
+                new Decision.TransferLeadership(
+                        Sights.MEMBERS.get(1), cluster.view(), Sights.reason(Rule.LEAVE_CLUSTER))));
         assertTrue(verdict().holds());
     }
 

@@ -27,10 +27,10 @@ class DefragmentationTest {
     }
 
     @Test
-    void takesOneFollowerAfterTheOtherAndThenHandsOver() {
+    void takesOneFollowerAfterTheOtherAndThenTransfersTheLeadership() {
         assertEquals("Defragment 2", next(scene(LARGE, LARGE, LARGE), 2_000));
         assertEquals("Defragment 3", next(scene(LARGE, SMALL, LARGE), 2_000));
-        assertEquals("HandOver", next(scene(LARGE, SMALL, SMALL), 2_000));
+        assertEquals("TransferLeadership", next(scene(LARGE, SMALL, SMALL), 2_000));
         assertEquals("Nothing", next(scene(SMALL, SMALL, SMALL), 2_000));
     }
 

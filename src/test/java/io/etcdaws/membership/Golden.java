@@ -7,8 +7,8 @@ import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.LeaveToOther;
-import io.etcdaws.membership.Decision.MoveLeadership;
 import io.etcdaws.membership.Decision.Refuse;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.Decision.WritePeersFile;
@@ -72,7 +72,7 @@ final class Golden {
         if (decision instanceof LeaveToOther left) {
             return "leave to " + letter(left.to()) + ": " + change(left.change());
         }
-        if (decision instanceof MoveLeadership move) {
+        if (decision instanceof TransferLeadership move) {
             return "move leadership to " + letter(move.to());
         }
         return decision instanceof WriteMark write ? "write mark " + write.mark() : kind(decision);

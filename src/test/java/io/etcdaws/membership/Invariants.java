@@ -7,9 +7,9 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.LeaveToOther;
-import io.etcdaws.membership.Decision.MoveLeadership;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
+import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
@@ -464,14 +464,14 @@ enum Invariants {
                                                     .allMatch(member -> healthyHere(member, world)))));
         }
     },
-    LEADERSHIP_IS_HANDED_OVER_ONLY_BY_A_LEADER_THAT_MAY_END_AND_TO_A_HEALTHY_VOTER {
+    LEADERSHIP_IS_TRANSFERRED_ONLY_BY_A_LEADER_THAT_MAY_END_AND_TO_A_HEALTHY_VOTER {
         @Override
         boolean holds(World world, Decision decision) {
-            return !(decision instanceof MoveLeadership move)
+            return !(decision instanceof TransferLeadership move)
                     || (periodic(world)
                             && notice(world).isPresent()
                             && (notice(world).get() != Notice.Kind.AT_RISK
-                                    || !world.observation().continuity().handedOver())
+                                    || !world.observation().continuity().transferred())
                             && here(world) instanceof Serving serving
                             && serving.leads()
                             && move.to().voter()
@@ -607,7 +607,7 @@ enum Invariants {
                     known.unmarkedSince(),
                     known.markRefused(),
                     known.lifecycleHandled(),
-                    known.handedOver());
+                    known.transferred());
         }
     },
     NEW_IS_WRITTEN_ONLY_BY_MEMBERS_OR_WHERE_NO_CLUSTER_CAN_BE {
@@ -783,7 +783,7 @@ enum Invariants {
                             seen.continuity().unmarkedSince(),
                             seen.continuity().markRefused(),
                             seen.continuity().lifecycleHandled(),
-                            seen.continuity().handedOver()));
+                            seen.continuity().transferred()));
         }
 
         private Sighting later(Sighting one) {

@@ -77,11 +77,11 @@ class LeavingTest {
     }
 
     @Test
-    void aNodeAtRiskHandsOverOnceAndOneThatEndsWheneverItLeads() {
-        assertDecides("converged", scene(Kind.AT_RISK).handedOver());
+    void aNodeAtRiskTransfersTheLeadershipOnceAndOneThatEndsWheneverItLeads() {
+        assertDecides("converged", scene(Kind.AT_RISK).transferred());
         assertDecides(
                 "move leadership to b",
-                scene(Kind.TERMINATING).peer("c", "silent").handedOver());
+                scene(Kind.TERMINATING).peer("c", "silent").transferred());
     }
 
     @Test

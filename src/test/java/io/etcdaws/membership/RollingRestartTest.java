@@ -17,7 +17,7 @@ class RollingRestartTest {
     }
 
     @Test
-    void theLeaderHandsOverFirst() {
+    void theLeaderTransfersTheLeadershipFirst() {
         assertEquals("transfer the leadership from i-0000000a to i-0000000b", next(healthy()));
         assertEquals(
                 "restart the etcd of i-0000000a",

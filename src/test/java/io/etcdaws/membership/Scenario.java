@@ -48,7 +48,7 @@ record Scenario(String title, Scene scene, Expected expected) {
             entry("force-new-cluster", Scene::givenUp),
             entry("notice", (scene, line) -> scene.notice(choice(Notice.Kind.class, line))),
             entry("noticed-for", (scene, line) -> scene.noticed(Lines.duration(line))),
-            entry("handed-over", flag(Scene::handedOver)),
+            entry("transferred", flag(Scene::transferred)),
             entry("lifecycle-handled", flag(Scene::lifecycleHandled)),
             entry("overdue", Scene::overdue),
             entry("learners-idle", named(Scene::learnerIdle)),

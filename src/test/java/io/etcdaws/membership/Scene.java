@@ -60,7 +60,7 @@ final class Scene {
     private boolean markRefused = false;
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private boolean lifecycleHandled = false;
-    private boolean handedOver = false;
+    private boolean transferred = false;
 
     private Scene(Node self) {
         this.self = self;
@@ -286,8 +286,8 @@ final class Scene {
         return this;
     }
 
-    Scene handedOver() {
-        handedOver = true;
+    Scene transferred() {
+        transferred = true;
         return this;
     }
 
@@ -342,7 +342,7 @@ final class Scene {
                 unmarkedSince,
                 markRefused,
                 lifecycleHandled,
-                handedOver);
+                transferred);
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */

@@ -57,7 +57,7 @@ final class SmallWorlds {
                     now.unmarkedSince(),
                     now.markRefused(),
                     now.lifecycleHandled(),
-                    now.handedOver());
+                    now.transferred());
             return new World(observation.with(later), policy, members);
         }
     }
@@ -150,7 +150,7 @@ final class SmallWorlds {
         TAKEN_DOWN,
         /** In a group that has one instance more than its desired capacity. */
         AT_RISK,
-        /** After it has handed over its leadership. */
+        /** After it has transferred the leadership. */
         STILL_AT_RISK,
         LOSS;
 

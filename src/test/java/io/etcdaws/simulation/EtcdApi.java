@@ -149,7 +149,7 @@ final class EtcdApi {
                 .orElse(state);
     }
 
-    CompletableFuture<Void> moveLeader(EtcdProcess process, MemberId target) {
+    CompletableFuture<Void> transferLeadership(EtcdProcess process, MemberId target) {
         if (!process.leads()) {
             return refuse(Kind.NOT_NOW, "not leader");
         }

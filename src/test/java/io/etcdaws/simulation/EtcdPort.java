@@ -89,8 +89,8 @@ final class EtcdPort implements EtcdClient {
     }
 
     @Override
-    public CompletionStage<Void> moveLeader(Endpoint leader, MemberId target) {
-        return ask(leader, member -> world.api.moveLeader(member, target));
+    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+        return ask(leader, member -> world.api.transferLeadership(member, target));
     }
 
     @Override

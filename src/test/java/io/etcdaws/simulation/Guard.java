@@ -65,7 +65,7 @@ public enum Guard {
             "membership.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE, "quorum with the learner's vote"),
     QUORUM_AWAY("membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE, "quorum without the member that moved"),
     TURN("membership.Turn", "isOwn", Permits.TRUE, "one node acts"),
-    LAST_LOOK("etcd.QuorumCheck", "judge", Permits.EMPTY, "execution: the last look before a change"),
+    LAST_LOOK("membership.QuorumCheck", "objection", Permits.EMPTY, "execution: the last look before a change"),
     NOT_PAUSED("etcd.LockedChange", "tooOld", Permits.EMPTY, "execution: nothing is changed after a pause"),
     ETCD_IN_STEP("simulation.Checks", "hasCaughtUp", Permits.TRUE, "etcd's own: only a learner in step gets its vote");
 
