@@ -18,27 +18,14 @@ public record ChangeCommand(List<String> argv, Duration deadline, Path peersFile
         argv = List.copyOf(argv);
     }
 
-    public sealed interface Result {}
-
     /**
-     * The command exited in time.
+     * How a run ended.
      *
-     * @param exitCode 128 plus the signal number if a signal terminated it
-     * @param output the end of its output
+     * @param description for the log, with the end of the output if the run failed
      */
-    public record Ran(int exitCode, Duration took, String output) implements Result {}
-
-    /**
-     * It timed out and was killed.
-     *
-     * @param output the end of its output
-     */
-    public record TimedOut(Duration after, String output) implements Result {}
-
-    /**
-     * It was not started.
-     *
-     * @param message the reason, for people
-     */
-    public record CouldNotStart(String message) implements Result {}
+    public record Result(boolean succeeded, String description) {
+        static Result notStarted(String why) {
+            return new Result(false, "could not be started: " + why);
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.peersfile.ChangeCommand.CouldNotStart;
 import io.etcdaws.peersfile.ChangeCommand.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the command, one run at a time. Changes during a run cause one more run. */
 public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRunner.Command> {
@@ -30,7 +28,7 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
 
     private record Ended(Result result) implements Command {}
 
-    private record Running(ChangeExecution execution, List<ActorRef<Result>> toldOf) {}
+    private record Running(ChangeExecution execution, List<ActorRef<Result>> replyTo) {}
 
     private final ChangeCommand command;
     private final Executor blocking;
@@ -68,18 +66,13 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
         ChangeExecution execution = new ChangeExecution(command);
         running = Optional.of(new Running(execution, waiting));
         waiting = new ArrayList<>();
-        getContext()
-                .pipeToSelf(
-                        CompletableFuture.supplyAsync(execution::run, blocking),
-                        (result, failure) -> new Ended(result(result, failure)));
-    }
-
-    private static Result result(@Nullable Result result, @Nullable Throwable failure) {
-        return result != null ? result : new CouldNotStart("unexpected error: " + failure);
+        CompletableFuture<Result> run = CompletableFuture.supplyAsync(execution::run, blocking)
+                .exceptionally(failure -> Result.notStarted("unexpected error: " + failure));
+        getContext().pipeToSelf(run, (result, never) -> new Ended(result));
     }
 
     private Behavior<Command> onEnded(Ended ended) {
-        running.ifPresent(it -> it.toldOf().forEach(asker -> asker.tell(ended.result())));
+        running.ifPresent(it -> it.replyTo().forEach(asker -> asker.tell(ended.result())));
         running = Optional.empty();
         if (!waiting.isEmpty()) {
             begin();
@@ -88,7 +81,7 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
     }
 
     private Behavior<Command> onPostStop(PostStop signal) {
-        running.ifPresent(it -> it.execution().end());
+        running.ifPresent(it -> it.execution().kill());
         return this;
     }
 }

@@ -1,9 +1,7 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.peersfile.ChangeCommand.CouldNotStart;
-import io.etcdaws.peersfile.ChangeCommand.Ran;
+import io.etcdaws.membership.Describe;
 import io.etcdaws.peersfile.ChangeCommand.Result;
-import io.etcdaws.peersfile.ChangeCommand.TimedOut;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 
 /** One run of a {@link ChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
 final class ChangeExecution {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private static final int LAST_LOOKS = 20;
+    private static final int READS_AFTER_EXIT = 20;
 
     private final ChangeCommand command;
     private final OutputTail output = new OutputTail();
     private Optional<Process> process = Optional.empty();
-    private boolean ended;
+    private boolean killed;
 
     ChangeExecution(ChangeCommand command) {
         this.command = command;
@@ -31,47 +29,42 @@ final class ChangeExecution {
     Result run() {
         long started = System.nanoTime();
         // If the process exits without stopping its actors.
-        Thread lastResort = new Thread(this::end, "end-change-command");
+        Thread shutdownHook = new Thread(this::kill, "end-change-command");
         try {
-            Runtime.getRuntime().addShutdownHook(lastResort);
+            Runtime.getRuntime().addShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
-            return new CouldNotStart(command.argv().get(0) + " was not started, because etcd-aws is stopping");
+            return Result.notStarted(command.argv().get(0) + " was not started, because etcd-aws is stopping");
         }
         try {
             Optional<Process> begun = start();
             return begun.isPresent()
                     ? await(begun.get(), started)
-                    : new CouldNotStart(command.argv().get(0) + " was not started, because it timed out first");
+                    : Result.notStarted(command.argv().get(0) + " was not started, because it timed out first");
         } catch (IOException e) {
-            return new CouldNotStart(String.valueOf(e.getMessage()));
+            return Result.notStarted(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            end();
-            return new TimedOut(since(started), output.text());
+            kill();
+            return timedOut(since(started));
         } finally {
-            forget(lastResort);
+            remove(shutdownHook);
         }
     }
 
     /** Kills it with its child processes, or prevents its start. Thread-safe. */
-    void end() {
-        Optional<Process> begun;
-        synchronized (this) {
-            ended = true;
-            begun = process;
-        }
-        begun.map(Process::toHandle).ifPresent(ChangeExecution::killTree);
+    synchronized void kill() {
+        killed = true;
+        process.map(Process::toHandle).ifPresent(ChangeExecution::killTree);
     }
 
     private synchronized Optional<Process> start() throws IOException {
-        if (ended) {
+        if (killed) {
             return Optional.empty();
         }
         ProcessBuilder builder = new ProcessBuilder(command.argv()).redirectErrorStream(true);
         builder.environment()
                 .put(ChangeCommand.PATH_VARIABLE, command.peersFile().toString());
-        Process begun = builder.start();
-        process = Optional.of(begun);
+        process = Optional.of(builder.start());
         return process;
     }
 
@@ -79,17 +72,28 @@ final class ChangeExecution {
         begun.getOutputStream().close();
         boolean over = false;
         while (!over && since(started).compareTo(command.deadline()) < 0) {
-            over = begun.waitFor(drain(begun) ? 0 : LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+            over = begun.waitFor(drain(begun) ? 0 : POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
         if (!over) {
             killTree(begun.toHandle());
             begun.waitFor();
         }
         Duration took = since(started);
-        for (int i = 0; i < LAST_LOOKS && drain(begun); i++) {
+        for (int i = 0; i < READS_AFTER_EXIT && drain(begun); i++) {
             // The rest of the output, unless somebody keeps writing.
         }
-        return over ? new Ran(begun.exitValue(), took, output.text()) : new TimedOut(command.deadline(), output.text());
+        return over ? exited(begun.exitValue(), took) : timedOut(command.deadline());
+    }
+
+    private Result exited(int code, Duration took) {
+        String after = " after " + Describe.duration(took);
+        return code == 0
+                ? new Result(true, "succeeded" + after)
+                : new Result(false, "failed with exit code " + code + after + ": " + output.text());
+    }
+
+    private Result timedOut(Duration after) {
+        return new Result(false, "timed out and was killed after " + Describe.duration(after) + ": " + output.text());
     }
 
     /** Never blocks, because child processes may keep the pipe open. */
@@ -114,9 +118,9 @@ final class ChangeExecution {
         return Duration.ofNanos(System.nanoTime() - started);
     }
 
-    private static void forget(Thread lastResort) {
+    private static void remove(Thread shutdownHook) {
         try {
-            Runtime.getRuntime().removeShutdownHook(lastResort);
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException e) {
             // The process is already exiting.
         }

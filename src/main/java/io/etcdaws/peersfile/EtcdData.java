@@ -40,18 +40,11 @@ public final class EtcdData {
      *
      * @param warning why the data cannot be examined, for the operator
      */
-    public record Inspection(DataDirectory directory, Optional<String> warning) {
-        private static Inspection of(DataDirectory directory) {
-            return new Inspection(directory, Optional.empty());
-        }
-
-        private static Inspection unknown(String warning) {
-            return new Inspection(DataDirectory.UNKNOWN, Optional.of(warning));
-        }
-    }
+    public record Inspection(DataDirectory directory, Optional<String> warning) {}
 
     private final Path path;
     private final boolean configured;
+    private final Path member;
     private final Path log;
 
     /**
@@ -63,7 +56,8 @@ public final class EtcdData {
     public EtcdData(Path path, boolean configured, Optional<Path> log) {
         this.path = path;
         this.configured = configured;
-        this.log = log.orElseGet(() -> path.resolve(MEMBER).resolve("wal"));
+        this.member = path.resolve(MEMBER);
+        this.log = log.orElseGet(() -> member.resolve("wal"));
     }
 
     /**
@@ -75,39 +69,43 @@ public final class EtcdData {
         try {
             WriteAheadLog wal = WriteAheadLog.in(log);
             if (!wal.isEmpty()) {
-                return Inspection.of(of(Content.HOLDS_DATA, wal.identity()));
+                return found(Content.HOLDS_DATA, wal.identity());
             }
-            if (!Files.exists(path.resolve(MEMBER), LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
                 return inspectWithoutMember();
             }
             if (!maySeeLog()) {
-                return Inspection.of(of(Content.HOLDS_DATA, Optional.empty()));
+                return found(Content.HOLDS_DATA, Optional.empty());
             }
-            return Inspection.of(
-                    UnusedDatabase.isAllIn(path.resolve(MEMBER))
-                            ? nothing()
-                            : of(Content.WITHOUT_LOG, Optional.empty()));
+            return UnusedDatabase.isAllIn(member) ? foundNothing() : found(Content.WITHOUT_LOG, Optional.empty());
         } catch (NoSuchFileException e) {
             return missing();
         } catch (NotDirectoryException e) {
-            return Inspection.unknown(
-                    "the data directory " + path + " is not a directory. Set etcd.data-dir to the one that etcd uses");
+            return unknown("is not a directory. Set etcd.data-dir to the one that etcd uses");
         } catch (AccessDeniedException e) {
-            return Inspection.unknown(
-                    "the data directory " + path + " is not readable. Run etcd-aws as root or as the user of etcd");
+            return unknown("is not readable. Run etcd-aws as root or as the user of etcd");
         } catch (IOException e) {
-            return Inspection.unknown("the data directory " + path + " cannot be read: " + e);
+            return unknown("cannot be read: " + e);
         }
     }
 
     /** Only the user of etcd can see the log. */
     private boolean maySeeLog() {
-        Path member = path.resolve(MEMBER);
         return !log.startsWith(member) || !Files.isDirectory(member) || Files.isExecutable(member);
     }
 
-    private DataDirectory of(Content content, Optional<Identity> identity) {
-        return new DataDirectory(content, identity, writtenOn(identity));
+    private Inspection found(Content content, Optional<Identity> identity) {
+        return new Inspection(new DataDirectory(content, identity, writtenOn(identity)), Optional.empty());
+    }
+
+    private Inspection foundNothing() {
+        return configured
+                ? found(Content.EMPTY, Optional.empty())
+                : new Inspection(DataDirectory.UNKNOWN, Optional.empty());
+    }
+
+    private Inspection unknown(String problem) {
+        return new Inspection(DataDirectory.UNKNOWN, Optional.of("the data directory " + path + " " + problem));
     }
 
     /** Empty if the note is about other data, because the data may have been replaced. */
@@ -119,8 +117,7 @@ public final class EtcdData {
 
     private String readNote() {
         try {
-            return Files.readString(path.resolve(INSTANCE), StandardCharsets.UTF_8)
-                    .strip();
+            return Files.readString(path.resolve(INSTANCE)).strip();
         } catch (IOException e) {
             return "";
         }
@@ -135,21 +132,17 @@ public final class EtcdData {
         try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
             for (Path child : children) {
                 if (child.endsWith(MEMBER)) {
-                    return Inspection.of(of(Content.HOLDS_DATA, Optional.empty()));
+                    return found(Content.HOLDS_DATA, Optional.empty());
                 }
                 if (mayHoldMember(child)) {
-                    return Inspection.unknown("the data directory " + path + " contains no data, but " + child + ""
-                            + " may. Set etcd.data-dir to the one that etcd uses");
+                    return unknown(
+                            "contains no data, but " + child + " may. Set etcd.data-dir to the one that etcd uses");
                 }
             }
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-        return Inspection.of(nothing());
-    }
-
-    private DataDirectory nothing() {
-        return configured ? of(Content.EMPTY, Optional.empty()) : DataDirectory.UNKNOWN;
+        return foundNothing();
     }
 
     private static boolean mayHoldMember(Path child) {
@@ -161,10 +154,9 @@ public final class EtcdData {
 
     private Inspection missing() {
         if (Files.isSymbolicLink(path)) {
-            return Inspection.unknown(
-                    "the data directory " + path + " is a broken symbolic link. Is its disk mounted?");
+            return unknown("is a broken symbolic link. Is its disk mounted?");
         }
-        return Inspection.of(configured ? DataDirectory.EMPTY : DataDirectory.UNKNOWN);
+        return new Inspection(configured ? DataDirectory.EMPTY : DataDirectory.UNKNOWN, Optional.empty());
     }
 
     /**
@@ -177,11 +169,8 @@ public final class EtcdData {
         }
         try {
             // The note also covers a member that starts now.
-            String note = instance
-                    + WriteAheadLog.in(log)
-                            .identity()
-                            .map(own -> " " + ids(own))
-                            .orElse("");
+            Optional<Identity> identity = WriteAheadLog.in(log).identity();
+            String note = instance + identity.map(own -> " " + ids(own)).orElse("");
             if (note.equals(readNote())) {
                 return;
             }
@@ -217,7 +206,7 @@ public final class EtcdData {
 
     /** Whether the latest state that etcd has saved holds keys of the v2 API, which only releases before 3.6 read. */
     public boolean hasV2Keys() {
-        try (Stream<Path> states = Files.list(path.resolve(MEMBER).resolve("snap"))) {
+        try (Stream<Path> states = Files.list(member.resolve("snap"))) {
             Optional<Path> latest =
                     states.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder());
             return latest.isPresent()
@@ -239,11 +228,11 @@ public final class EtcdData {
             throw new IOException("etcd is using it. Stop etcd first");
         }
         Path kept = path.resolve(MEMBER + ".old-" + DATED.format(now));
-        if (Files.exists(path.resolve(MEMBER), LinkOption.NOFOLLOW_LINKS)) {
-            Files.move(path.resolve(MEMBER), kept, StandardCopyOption.ATOMIC_MOVE);
+        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+            Files.move(member, kept, StandardCopyOption.ATOMIC_MOVE);
         }
         // A separate log directory may be a mount point, which cannot be renamed.
-        if (!log.startsWith(path.resolve(MEMBER)) && !WriteAheadLog.in(log).isEmpty()) {
+        if (!log.startsWith(member) && !WriteAheadLog.in(log).isEmpty()) {
             moveFiles(log, Files.createDirectories(log.resolve("old-" + DATED.format(now))));
         }
         return kept;
@@ -251,10 +240,10 @@ public final class EtcdData {
 
     /** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
     public void adopt(Path prepared, InstanceId instance) throws IOException {
-        if (Files.exists(path.resolve(MEMBER), LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(path.resolve(MEMBER) + " exists; an etcd has started meanwhile");
+        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(member + " exists; an etcd has started meanwhile");
         }
-        Files.move(prepared, path.resolve(MEMBER), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(prepared, member, StandardCopyOption.ATOMIC_MOVE);
         claim(instance);
     }
 

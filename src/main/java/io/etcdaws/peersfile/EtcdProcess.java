@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
 
 /** The etcd that runs with some data. Linux reports which process has locked a file of its write-ahead log. */
 final class EtcdProcess {
-    private static final Path PROCESSES = Path.of("/proc");
-
     /** For an etcd to close its database. A killed one loses nothing either, but takes longer to start again. */
     private static final Duration TIME_TO_END = Duration.ofSeconds(10);
 
@@ -54,7 +52,7 @@ final class EtcdProcess {
         if (found.isEmpty()) {
             return Set.of();
         }
-        Path process = PROCESSES.resolve(Long.toString(found.get().pid()));
+        Path process = directoryOf(found.get());
         String flags = Files.readString(process.resolve("cmdline")).replace('\0', '\n');
         String variables = Files.readString(process.resolve("environ")).replace('\0', '\n');
         Set<String> options = new TreeSet<>();
@@ -83,15 +81,14 @@ final class EtcdProcess {
         }
     }
 
-    private static Optional<ProcessHandle> find(Path log) throws IOException {
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
-            for (Path process : processes) {
-                if (hasLocked(process, log)) {
-                    return ProcessHandle.of(Long.parseLong(process.getFileName().toString()));
-                }
-            }
-        }
-        return Optional.empty();
+    private static Optional<ProcessHandle> find(Path log) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> hasLocked(directoryOf(process), log))
+                .findFirst();
+    }
+
+    private static Path directoryOf(ProcessHandle process) {
+        return Path.of("/proc", Long.toString(process.pid()));
     }
 
     private static boolean hasLocked(Path process, Path log) {

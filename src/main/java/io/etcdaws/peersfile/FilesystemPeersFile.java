@@ -1,12 +1,9 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.peersfile.PeersFileWriter.Event;
-import io.etcdaws.peersfile.PeersFileWriter.Unchanged;
-import io.etcdaws.peersfile.PeersFileWriter.WriteFailed;
-import io.etcdaws.peersfile.PeersFileWriter.Written;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -46,28 +43,20 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     }
 
     @Override
-    public Event write(byte[] content) {
-        try {
-            Path target = prepare();
-            if (holds(target, content)) {
-                return new Unchanged(path);
-            }
-            replace(target, content);
-            syncDirectory(directoryOf(target));
-            return new Written(path);
-        } catch (IOException e) {
-            return new WriteFailed(WriteProblem.explain(path, e));
+    public boolean write(String content) throws IOException {
+        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
+        Path target = prepare();
+        if (holds(target, bytes)) {
+            return false;
         }
+        replace(target, bytes);
+        syncDirectory(directoryOf(target));
+        return true;
     }
 
     @Override
-    public Optional<String> checkWritable() {
-        try {
-            Files.delete(createTemporary(prepare()));
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(WriteProblem.explain(path, e));
-        }
+    public void checkWritable() throws IOException {
+        Files.delete(createTemporary(prepare()));
     }
 
     private Path prepare() throws IOException {

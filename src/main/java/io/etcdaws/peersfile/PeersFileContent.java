@@ -84,16 +84,13 @@ public final class PeersFileContent {
     }
 
     private String ownUrls(Function<PeerUrl, Stream<String>> urls) {
-        return cluster.entries().stream()
-                .filter(this::own)
-                .map(entry -> PeerUrl.parse(entry.peerUrl()))
-                .flatMap(urls)
-                .distinct()
-                .collect(Collectors.joining(","));
+        return ownPeerUrls().flatMap(urls).distinct().collect(Collectors.joining(","));
     }
 
-    private boolean own(Entry entry) {
-        return entry.name().equals(cluster.name());
+    private Stream<PeerUrl> ownPeerUrls() {
+        return cluster.entries().stream()
+                .filter(entry -> entry.name().equals(cluster.name()))
+                .map(entry -> PeerUrl.parse(entry.peerUrl()));
     }
 
     private Stream<String> bindablePeerUrl(PeerUrl url) {
@@ -114,10 +111,7 @@ public final class PeersFileContent {
 
     /** etcd only binds to addresses, so a DNS name means all addresses. */
     private String bindable(PeerUrl url) {
-        boolean named = cluster.entries().stream()
-                .filter(this::own)
-                .anyMatch(entry -> !isLiteral(PeerUrl.parse(entry.peerUrl())));
-        return named ? EVERYWHERE : url.host().inUrl();
+        return ownPeerUrls().allMatch(PeersFileContent::isLiteral) ? url.host().inUrl() : EVERYWHERE;
     }
 
     private static boolean isLiteral(PeerUrl url) {
@@ -139,7 +133,7 @@ public final class PeersFileContent {
         if (cluster.entries().isEmpty()) {
             throw new InexpressibleException("the initial cluster is empty, so etcd could not start");
         }
-        if (!cluster.proxy() && cluster.entries().stream().noneMatch(this::own)) {
+        if (!cluster.proxy() && ownPeerUrls().findAny().isEmpty()) {
             throw new InexpressibleException("the initial cluster does not contain this node, "
                     + PeersFileFormat.inJson(cluster.name()) + ", so etcd could not start");
         }

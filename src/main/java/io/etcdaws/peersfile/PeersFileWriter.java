@@ -1,8 +1,7 @@
 package io.etcdaws.peersfile;
 
 import io.etcdaws.membership.InitialCluster;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.io.IOException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -12,29 +11,19 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 public final class PeersFileWriter {
     public sealed interface Command {}
 
-    public record Write(InitialCluster cluster, ActorRef<Event> replyTo) implements Command {}
+    public record Write(InitialCluster cluster, ActorRef<Result> replyTo) implements Command {}
 
-    /**
-     * Checks whether the file is writable.
-     *
-     * @param replyTo receives {@link Writable} or {@link WriteFailed}
-     */
-    public record Check(ActorRef<Event> replyTo) implements Command {}
+    /** Checks whether the file is writable. The result is {@code UNCHANGED} if it is. */
+    public record Check(ActorRef<Result> replyTo) implements Command {}
 
-    public sealed interface Event {}
+    /** What happened to the file, and a message for the operator. After a failure, the old content may still be there. */
+    public record Result(Status status, String message) {}
 
-    public record Written(Path path) implements Event {}
-
-    public record Unchanged(Path path) implements Event {}
-
-    public record Writable() implements Event {}
-
-    /**
-     * The write failed. The old content may still be there.
-     *
-     * @param message for the operator
-     */
-    public record WriteFailed(String message) implements Event {}
+    public enum Status {
+        WRITTEN,
+        UNCHANGED,
+        FAILED
+    }
 
     private PeersFileWriter() {}
 
@@ -45,10 +34,7 @@ public final class PeersFileWriter {
                     return Behaviors.same();
                 })
                 .onMessage(Check.class, check -> {
-                    check.replyTo()
-                            .tell(file.checkWritable()
-                                    .<Event>map(WriteFailed::new)
-                                    .orElseGet(Writable::new));
+                    check.replyTo().tell(check(file, settings));
                     return Behaviors.same();
                 })
                 .build();
@@ -58,13 +44,22 @@ public final class PeersFileWriter {
         return DispatcherSelector.blocking();
     }
 
-    private static Event write(PeersFile file, PeersFileSettings settings, InitialCluster cluster) {
-        String content;
+    private static Result write(PeersFile file, PeersFileSettings settings, InitialCluster cluster) {
         try {
-            content = PeersFileContent.of(cluster, settings);
-        } catch (InexpressibleException e) {
-            return new WriteFailed("cannot write the peers file " + settings.path() + ": " + e.getMessage());
+            return file.write(PeersFileContent.of(cluster, settings))
+                    ? new Result(Status.WRITTEN, "wrote " + settings.path())
+                    : new Result(Status.UNCHANGED, settings.path() + " is up to date");
+        } catch (IOException | InexpressibleException e) {
+            return new Result(Status.FAILED, WriteProblem.explain(settings.path(), e));
         }
-        return file.write(content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Result check(PeersFile file, PeersFileSettings settings) {
+        try {
+            file.checkWritable();
+            return new Result(Status.UNCHANGED, settings.path() + " is writable");
+        } catch (IOException e) {
+            return new Result(Status.FAILED, WriteProblem.explain(settings.path(), e));
+        }
     }
 }

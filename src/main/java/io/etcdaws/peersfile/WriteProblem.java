@@ -32,7 +32,7 @@ final class WriteProblem extends IOException {
     }
 
     /** The file, the cause and the fix. */
-    static String explain(Path path, IOException problem) {
+    static String explain(Path path, Exception problem) {
         return "cannot write the peers file " + path + ": " + cause(path, problem);
     }
 
@@ -44,8 +44,8 @@ final class WriteProblem extends IOException {
                 || reason.contains("Operation not supported");
     }
 
-    private static String cause(Path path, IOException problem) {
-        if (problem instanceof WriteProblem) {
+    private static String cause(Path path, Exception problem) {
+        if (problem instanceof WriteProblem || problem instanceof InexpressibleException) {
             return String.valueOf(problem.getMessage());
         }
         if (problem instanceof AccessDeniedException) {
@@ -60,7 +60,7 @@ final class WriteProblem extends IOException {
                 .orElse(reason + ". Check that the directory exists and is writable");
     }
 
-    private static String reason(IOException problem) {
+    private static String reason(Exception problem) {
         if (problem instanceof FileSystemException failure && failure.getReason() != null) {
             return failure.getReason();
         }

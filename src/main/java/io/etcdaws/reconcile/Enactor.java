@@ -146,17 +146,17 @@ final class Enactor implements Visitor<Optional<Next>> {
         begin("writing the peers file");
         run.services()
                 .writer()
-                .tell(new PeersFileWriter.Write(content, replies(PeersFileWriter.Event.class, this::written)));
+                .tell(new PeersFileWriter.Write(content, replies(PeersFileWriter.Result.class, this::written)));
         return Optional.empty();
     }
 
-    private Optional<Next> written(PeersFileWriter.Event event) {
+    private Optional<Next> written(PeersFileWriter.Result event) {
         RunResult result = RunResult.of(event);
         if (result.exitCode() != ExitCode.DONE) {
             return fail(result);
         }
         Optional<ActorRef<ChangeCommandRunner.Command>> command = run.services().changeCommand();
-        if (event instanceof PeersFileWriter.Written && command.isPresent()) {
+        if (event.status() == PeersFileWriter.Status.WRITTEN && command.isPresent()) {
             log.info("{}; running peers-file.on-change", result.message());
             commandsUnderWay++;
             command.get()
@@ -273,9 +273,9 @@ final class Enactor implements Visitor<Optional<Next>> {
         run.services()
                 .writer()
                 .tell(new PeersFileWriter.Check(replies(
-                        PeersFileWriter.Event.class,
-                        event -> event instanceof PeersFileWriter.WriteFailed failed
-                                ? fail(RunResult.of(failed))
+                        PeersFileWriter.Result.class,
+                        event -> event.status() == PeersFileWriter.Status.FAILED
+                                ? fail(RunResult.of(event))
                                 : apply(change))));
         return Optional.empty();
     }

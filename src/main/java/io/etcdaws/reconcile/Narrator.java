@@ -130,21 +130,7 @@ final class Narrator {
     }
 
     void commandEnded(ChangeCommand.Result result) {
-        if (result instanceof ChangeCommand.Ran ran && ran.exitCode() == 0) {
-            log.info("peers-file.on-change succeeded after {}", Describe.duration(ran.took()));
-        } else {
-            log.error("peers-file.on-change {}", words(result));
-        }
-    }
-
-    private static String words(ChangeCommand.Result result) {
-        if (result instanceof ChangeCommand.Ran ran) {
-            return "failed with exit code " + ran.exitCode() + " after " + Describe.duration(ran.took()) + ": "
-                    + ran.output();
-        }
-        return result instanceof ChangeCommand.TimedOut late
-                ? "timed out and was killed after " + Describe.duration(late.after()) + ": " + late.output()
-                : "could not be started: " + ((ChangeCommand.CouldNotStart) result).message();
+        log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
     }
 
     /** What was logged last. */

@@ -21,13 +21,11 @@ record RunResult(ExitCode exitCode, String message) {
         return new RunResult(ExitCode.DONE, "planned: " + decision.summary());
     }
 
-    static RunResult of(PeersFileWriter.Event event) {
-        if (event instanceof PeersFileWriter.WriteFailed failed) {
-            return new RunResult(ExitCode.PEERS_FILE, failed.message());
-        }
-        return event instanceof PeersFileWriter.Written written
-                ? new RunResult(ExitCode.DONE, "wrote " + written.path())
-                : new RunResult(ExitCode.DONE, ((PeersFileWriter.Unchanged) event).path() + " is up to date");
+    static RunResult of(PeersFileWriter.Result result) {
+        return switch (result.status()) {
+            case WRITTEN, UNCHANGED -> new RunResult(ExitCode.DONE, result.message());
+            case FAILED -> new RunResult(ExitCode.PEERS_FILE, result.message());
+        };
     }
 
     static RunResult of(AwsFailure failure) {

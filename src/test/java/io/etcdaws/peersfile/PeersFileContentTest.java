@@ -28,6 +28,9 @@ final class PeersFileContentTest {
                     new Entry("i-5fc4c9e1", "http://10.0.0.1:2380")),
             "",
             false);
+    private static final InitialCluster PROXY =
+            new InitialCluster(State.EXISTING, "i-0aaaaaaa", PROMISED.entries(), "", true);
+    private static final Path PATH = Path.of("/etc/peers");
 
     @Test
     void isThePromisedFileByteForByteInEachFormat() {
@@ -65,14 +68,12 @@ final class PeersFileContentTest {
                 initial-cluster: "i-5fc4c9e1=http://10.0.0.1:2380,i-694fad83=http://10.0.0.2:2380"
                 """);
         assertEquals(Set.of(PeersFileFormat.values()), promised.keySet());
-        promised.forEach((format, content) -> assertEquals(content, PeersFileContent.of(PROMISED, settings(format))));
+        promised.forEach((format, content) -> assertEquals(content, content(PROMISED, format)));
     }
 
     @Test
     void holdsTheTokenOfANewCluster() {
-        InitialCluster cluster = toForm("blue-1234");
-
-        String content = PeersFileContent.of(cluster, settings(PeersFileFormat.SYSTEMD));
+        String content = content(toForm("blue-1234"), PeersFileFormat.SYSTEMD);
 
         assertTrue(content.startsWith("ETCD_INITIAL_CLUSTER_STATE=new\n"), content);
         assertTrue(content.endsWith("\nETCD_INITIAL_CLUSTER_TOKEN=blue-1234\n"), content);
@@ -80,24 +81,20 @@ final class PeersFileContentTest {
 
     @Test
     void turnsTheProxyOnInTheProxyRole() {
-        InitialCluster proxy = new InitialCluster(State.EXISTING, "i-0aaaaaaa", PROMISED.entries(), "", true);
-
         assertEquals("""
                 ETCD_INITIAL_CLUSTER_STATE=existing
                 ETCD_NAME=i-0aaaaaaa
                 ETCD_INITIAL_CLUSTER="i-5fc4c9e1=http://10.0.0.1:2380,i-694fad83=http://10.0.0.2:2380"
                 ETCD_PROXY=on
-                """, PeersFileContent.of(proxy, settings(PeersFileFormat.SYSTEMD)));
-        assertTrue(PeersFileContent.of(proxy, settings(PeersFileFormat.FLAGS)).endsWith("\n--proxy=on\n"));
-        assertTrue(
-                PeersFileContent.of(proxy, settings(PeersFileFormat.ETCD_YAML)).endsWith("\nproxy: \"on\"\n"));
-        assertTrue(PeersFileContent.of(proxy, settings(PeersFileFormat.JSON)).endsWith(",\n  \"proxy\": \"on\"\n}\n"));
+                """, content(PROXY, PeersFileFormat.SYSTEMD));
+        assertTrue(content(PROXY, PeersFileFormat.FLAGS).endsWith("\n--proxy=on\n"));
+        assertTrue(content(PROXY, PeersFileFormat.ETCD_YAML).endsWith("\nproxy: \"on\"\n"));
+        assertTrue(content(PROXY, PeersFileFormat.JSON).endsWith(",\n  \"proxy\": \"on\"\n}\n"));
     }
 
     @Test
     void holdsAllThatEtcdNeedsWhenExtended() {
-        assertEquals(
-                """
+        assertEquals("""
                 ETCD_INITIAL_CLUSTER_STATE=existing
                 ETCD_NAME=i-694fad83
                 ETCD_INITIAL_CLUSTER="i-5fc4c9e1=http://10.0.0.1:2380,i-694fad83=http://10.0.0.2:2380"
@@ -106,8 +103,7 @@ final class PeersFileContentTest {
                 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://10.0.0.2:2380
                 ETCD_LISTEN_CLIENT_URLS=https://10.0.0.2:2379,https://127.0.0.1:2379
                 ETCD_ADVERTISE_CLIENT_URLS=https://10.0.0.2:2379
-                """,
-                PeersFileContent.of(PROMISED, extended(PeersFileFormat.SYSTEMD, Optional.of(Path.of("/mnt/etcd")))));
+                """, extended(PROMISED, PeersFileFormat.SYSTEMD, Optional.of(Path.of("/mnt/etcd"))));
     }
 
     @Test
@@ -115,7 +111,7 @@ final class PeersFileContentTest {
         InitialCluster named =
                 new InitialCluster(State.NEW, "a", List.of(new Entry("a", "https://a.example.org:2380")), "", false);
 
-        String content = PeersFileContent.of(named, extended(PeersFileFormat.DOCKER, Optional.empty()));
+        String content = extended(named, PeersFileFormat.DOCKER, Optional.empty());
 
         assertTrue(content.contains("\nETCD_LISTEN_PEER_URLS=https://0.0.0.0:2380\n"), content);
         assertTrue(content.contains("\nETCD_INITIAL_ADVERTISE_PEER_URLS=https://a.example.org:2380\n"), content);
@@ -132,7 +128,7 @@ final class PeersFileContentTest {
                 "",
                 false);
 
-        String content = PeersFileContent.of(two, extended(PeersFileFormat.FLAGS, Optional.empty()));
+        String content = extended(two, PeersFileFormat.FLAGS, Optional.empty());
 
         assertTrue(
                 content.contains("\n--initial-advertise-peer-urls=http://127.0.0.2:2380,http://[fd00::1]:2380\n"),
@@ -144,9 +140,7 @@ final class PeersFileContentTest {
 
     @Test
     void givesAnExtendedProxyNothingButALoopbackPort() {
-        InitialCluster proxy = new InitialCluster(State.EXISTING, "i-0aaaaaaa", PROMISED.entries(), "", true);
-
-        String content = PeersFileContent.of(proxy, extended(PeersFileFormat.DOCKER, Optional.empty()));
+        String content = extended(PROXY, PeersFileFormat.DOCKER, Optional.empty());
 
         assertTrue(content.endsWith("\nETCD_PROXY=on\nETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\n"), content);
     }
@@ -166,12 +160,7 @@ final class PeersFileContentTest {
                 "a;b"
             })
     void refusesWhatALineCannotHoldSafely(String token) {
-        InitialCluster cluster = toForm(token);
-
-        String message = assertThrows(
-                        InexpressibleException.class,
-                        () -> PeersFileContent.of(cluster, settings(PeersFileFormat.SYSTEMD)))
-                .toString();
+        String message = assertRefused(toForm(token), PeersFileFormat.SYSTEMD);
 
         assertTrue(message.contains("ETCD_INITIAL_CLUSTER_TOKEN"), message);
         assertTrue(message.contains("json or etcd-yaml"), message);
@@ -180,9 +169,7 @@ final class PeersFileContentTest {
 
     @Test
     void escapesInJsonWhatALineCannotHold() {
-        InitialCluster cluster = toForm("two \"words\"\n\u00e9");
-
-        JsonObject read = JsonParser.parseString(PeersFileContent.of(cluster, settings(PeersFileFormat.JSON)))
+        JsonObject read = JsonParser.parseString(content(toForm("two \"words\"\n\u00e9"), PeersFileFormat.JSON))
                 .getAsJsonObject();
 
         assertEquals("two \"words\"\n\u00e9", read.get("initial-cluster-token").getAsString());
@@ -191,10 +178,7 @@ final class PeersFileContentTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "a,b", "a=b", "a b", "a\nb", "\u0007"})
     void refusesNamesThatWouldBreakTheInitialClusterInAnyFormat(String name) {
-        InitialCluster cluster = withOther(name, "http://10.0.0.2:2380");
-
-        assertThrows(
-                InexpressibleException.class, () -> PeersFileContent.of(cluster, settings(PeersFileFormat.ETCD_YAML)));
+        assertRefused(withOther(name, "http://10.0.0.2:2380"), PeersFileFormat.ETCD_YAML);
     }
 
     @ParameterizedTest
@@ -208,9 +192,7 @@ final class PeersFileContentTest {
                 "http://a b:1"
             })
     void refusesInvalidPeerUrls(String url) {
-        InitialCluster cluster = withOther("other", url);
-
-        assertThrows(InexpressibleException.class, () -> PeersFileContent.of(cluster, settings(PeersFileFormat.JSON)));
+        assertRefused(withOther("other", url), PeersFileFormat.JSON);
     }
 
     @ParameterizedTest
@@ -219,22 +201,21 @@ final class PeersFileContentTest {
         InitialCluster without = new InitialCluster(State.NEW, "i-0aaaaaaa", PROMISED.entries(), "", false);
         InitialCluster empty = new InitialCluster(State.NEW, "i-0aaaaaaa", List.of(), "", false);
 
-        assertThrows(InexpressibleException.class, () -> PeersFileContent.of(without, settings(format)));
-        assertThrows(InexpressibleException.class, () -> PeersFileContent.of(empty, settings(format)));
+        assertRefused(without, format);
+        assertRefused(empty, format);
     }
 
-    private static PeersFileSettings settings(PeersFileFormat format) {
-        return new PeersFileSettings(Path.of("/etc/peers"), format, false, "http", 2379, Optional.empty());
+    private static String content(InitialCluster cluster, PeersFileFormat format) {
+        return PeersFileContent.of(cluster, new PeersFileSettings(PATH, format, false, "http", 2379, Optional.empty()));
     }
 
-    private static PeersFileSettings extended(PeersFileFormat format, Optional<Path> dataDirectory) {
-        return new PeersFileSettings(
-                Path.of("/etc/peers"),
-                format,
-                true,
-                format == PeersFileFormat.SYSTEMD || format == PeersFileFormat.DOCKER ? "https" : "http",
-                2379,
-                dataDirectory);
+    private static String extended(InitialCluster cluster, PeersFileFormat format, Optional<Path> dataDirectory) {
+        return PeersFileContent.of(cluster, new PeersFileSettings(PATH, format, true, "https", 2379, dataDirectory));
+    }
+
+    private static String assertRefused(InitialCluster cluster, PeersFileFormat format) {
+        return assertThrows(InexpressibleException.class, () -> content(cluster, format))
+                .toString();
     }
 
     private static InitialCluster withOther(String name, String url) {

@@ -1,129 +1,216 @@
 package io.etcdaws.peersfile;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.OneThread;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.InitialCluster.State;
+import io.etcdaws.peersfile.PeersFileWriter.Check;
+import io.etcdaws.peersfile.PeersFileWriter.Command;
+import io.etcdaws.peersfile.PeersFileWriter.Result;
+import io.etcdaws.peersfile.PeersFileWriter.Status;
+import io.etcdaws.peersfile.PeersFileWriter.Write;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeersFileWriterTest {
-    private static final ActorTestKit KIT = ActorTestKit.create();
-    private static final Path PATH = Path.of("/etc/sysconfig/etcd-peers");
+    private static final String CONTENT =
+            "ETCD_INITIAL_CLUSTER_STATE=new\nETCD_NAME=me\nETCD_INITIAL_CLUSTER=\"me=http://10.0.0.1:2380\"\n";
 
-    private final TestProbe<PeersFileWriter.Event> probe = KIT.createTestProbe();
-    private final FakePeersFile file = new FakePeersFile();
+    @TempDir
+    Path directory;
 
-    @AfterAll
-    static void shutDown() {
-        KIT.shutdownTestKit();
+    private final TestProbe<Result> results = OneThread.KIT.createTestProbe();
+    private Path path;
+    private FilesystemPeersFile file;
+
+    @BeforeEach
+    void chooseAPath() {
+        path = directory.resolve("etcd-peers");
+        file = FilesystemPeersFile.at(path);
     }
 
     @Test
-    void reportsTheResultOfEachWrite() {
-        file.results.addAll(List.of(
-                new PeersFileWriter.Written(PATH),
-                new PeersFileWriter.Unchanged(PATH),
-                new PeersFileWriter.WriteFailed("the disk is full")));
-        ActorRef<PeersFileWriter.Command> writer = writer();
+    void writesAFileThatAllCanReadAndLeavesNothingBeside() throws IOException {
+        assertEquals(Optional.empty(), file.content());
 
-        for (int i = 0; i < 3; i++) {
-            writer.tell(new PeersFileWriter.Write(cluster("me"), probe.ref()));
-        }
+        assertEquals(new Result(Status.WRITTEN, "wrote " + path), write("me"));
 
-        assertEquals(new PeersFileWriter.Written(PATH), probe.receiveMessage());
-        assertEquals(new PeersFileWriter.Unchanged(PATH), probe.receiveMessage());
-        assertEquals(new PeersFileWriter.WriteFailed("the disk is full"), probe.receiveMessage());
-        assertEquals(
-                "ETCD_INITIAL_CLUSTER_STATE=new\nETCD_NAME=me\nETCD_INITIAL_CLUSTER=\"me=http://10.0.0.1:2380\"\n",
-                file.contents.get(0));
+        assertEquals(Optional.of(CONTENT), file.content());
+        assertEquals(CONTENT, Files.readString(path));
+        assertEquals("rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+        assertEquals(List.of("etcd-peers"), names());
     }
 
     @Test
-    void reportsWhetherTheFileCouldBeWrittenWithoutWriting() {
-        ActorRef<PeersFileWriter.Command> writer = writer();
-
-        writer.tell(new PeersFileWriter.Check(probe.ref()));
-        assertEquals(new PeersFileWriter.Writable(), probe.receiveMessage());
-
-        file.obstacle = Optional.of("the disk is read-only");
-        writer.tell(new PeersFileWriter.Check(probe.ref()));
-        assertEquals(new PeersFileWriter.WriteFailed("the disk is read-only"), probe.receiveMessage());
-        assertTrue(file.contents.isEmpty());
+    void anEmptyFileIsAsGoodAsNone() throws IOException {
+        Files.createFile(path);
+        assertEquals(Optional.empty(), file.content());
+        write("me");
+        assertEquals(Optional.of(CONTENT), file.content());
     }
 
     @Test
-    void neverWritesTwiceAtOnce() {
-        ActorRef<PeersFileWriter.Command> writer = writer();
+    void leavesAFileOfTheSameContentUntouched() throws IOException {
+        write("me");
+        FileTime longAgo = FileTime.from(Instant.EPOCH);
+        Files.setLastModifiedTime(path, longAgo);
+        Object inode = Files.getAttribute(path, "unix:ino");
 
-        for (int i = 0; i < 20; i++) {
-            file.results.add(new PeersFileWriter.Written(PATH));
-        }
-        for (int i = 0; i < 20; i++) {
-            writer.tell(new PeersFileWriter.Write(cluster("me"), probe.ref()));
-        }
+        assertEquals(new Result(Status.UNCHANGED, path + " is up to date"), write("me"));
 
-        assertEquals(20, probe.receiveSeveralMessages(20).size());
-        assertFalse(file.overlapped);
+        assertEquals(longAgo, Files.getLastModifiedTime(path));
+        assertEquals(inode, Files.getAttribute(path, "unix:ino"));
     }
 
     @Test
-    void writesNothingRatherThanABrokenFile() {
-        writer().tell(new PeersFileWriter.Write(cluster("quo\"te"), probe.ref()));
+    void replacesTheFileWhileItIsBeingRead() throws IOException {
+        Files.writeString(path, "ETCD_NAME=i-00000000\n");
+        Object inode = Files.getAttribute(path, "unix:ino");
 
-        PeersFileWriter.WriteFailed failed = probe.expectMessageClass(PeersFileWriter.WriteFailed.class);
-        assertTrue(failed.message().startsWith("cannot write the peers file " + PATH + ": "), failed.message());
-        assertTrue(file.contents.isEmpty());
-    }
-
-    private ActorRef<PeersFileWriter.Command> writer() {
-        PeersFileSettings settings =
-                new PeersFileSettings(PATH, PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.empty());
-        return KIT.spawn(PeersFileWriter.create(file, settings), PeersFileWriter.dispatcher());
-    }
-
-    private static InitialCluster cluster(String name) {
-        return new InitialCluster(State.NEW, name, List.of(new Entry(name, "http://10.0.0.1:2380")), "", false);
-    }
-
-    /** Returns prepared results, and detects overlapping writes. */
-    private static final class FakePeersFile implements PeersFile {
-        final Queue<PeersFileWriter.Event> results = new ArrayDeque<>();
-        final List<String> contents = new ArrayList<>();
-        private final AtomicInteger writes = new AtomicInteger();
-        volatile boolean overlapped;
-        volatile Optional<String> obstacle = Optional.empty();
-
-        @Override
-        public PeersFileWriter.Event write(byte[] content) {
-            overlapped |= writes.incrementAndGet() > 1;
-            contents.add(new String(content, UTF_8));
-            writes.decrementAndGet();
-            return results.remove();
+        try (Stream<String> old = Files.lines(path)) {
+            assertEquals(new Result(Status.WRITTEN, "wrote " + path), write("me"));
+            assertEquals(List.of("ETCD_NAME=i-00000000"), old.toList());
         }
 
-        @Override
-        public Optional<String> checkWritable() {
-            return obstacle;
-        }
+        assertNotEquals(inode, Files.getAttribute(path, "unix:ino"));
+        assertEquals(CONTENT, Files.readString(path));
+    }
 
-        @Override
-        public Optional<String> content() {
-            return Optional.empty();
+    @Test
+    void followsALinkAndKeepsIt() throws IOException {
+        Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+        Files.createSymbolicLink(path, Path.of("elsewhere/peers"));
+
+        assertEquals(new Result(Status.WRITTEN, "wrote " + path), write("me"));
+        assertEquals(new Result(Status.UNCHANGED, path + " is up to date"), write("me"));
+
+        assertTrue(Files.isSymbolicLink(path));
+        assertEquals(CONTENT, Files.readString(elsewhere.resolve("peers")));
+    }
+
+    @Test
+    void createsTheDirectoryButNotItsParent() throws IOException {
+        Path sysconfig = directory.resolve("sysconfig");
+
+        path = sysconfig.resolve("etcd-peers");
+        assertEquals(Status.WRITTEN, write("me").status());
+        assertEquals("rwxr-xr-x", PosixFilePermissions.toString(Files.getPosixFilePermissions(sysconfig)));
+
+        Path parent = directory.resolve("no");
+        path = parent.resolve("such/etcd-peers");
+        assertUnwritable("the directory " + parent + " does not exist");
+        assertFalse(Files.exists(parent));
+    }
+
+    @Test
+    void removesOnlyWhatACrashHasLeft() throws IOException {
+        Path left = Files.writeString(directory.resolve(".etcd-peers.etcd-aws-0123456789abcdef.tmp"), "ETCD_NA");
+        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofHours(2))));
+        Path beingWritten = Files.createFile(directory.resolve(".etcd-peers.etcd-aws-fedcba9876543210.tmp"));
+        Path foreign = Files.createFile(directory.resolve(".etcd-peers.swp"));
+
+        write("me");
+
+        assertFalse(Files.exists(left));
+        assertTrue(Files.exists(beingWritten));
+        assertTrue(Files.exists(foreign));
+    }
+
+    @Test
+    void findsThatItCanBeWrittenAndLeavesItAsItIs() throws IOException {
+        assertEquals(Status.UNCHANGED, check().status());
+        assertEquals(List.of(), names());
+
+        Files.writeString(path, "ETCD_NAME=i-00000000\n");
+        Object inode = Files.getAttribute(path, "unix:ino");
+        assertEquals(Status.UNCHANGED, check().status());
+        assertEquals(inode, Files.getAttribute(path, "unix:ino"));
+        assertEquals("ETCD_NAME=i-00000000\n", Files.readString(path));
+        assertEquals(List.of("etcd-peers"), names());
+    }
+
+    /** Not even root can create files in /proc. */
+    @ParameterizedTest
+    @CsvSource({
+        "directory, is a directory",
+        "/dev/null, not a regular file",
+        "loop, circular",
+        "file/etcd-peers, part of the path is a file",
+        "/proc/etcd-peers, . Check that"
+    })
+    void explainsWhyAPathCannotBeWritten(String name, String words) throws IOException {
+        Files.createDirectory(directory.resolve("directory"));
+        Files.createSymbolicLink(directory.resolve("loop"), Path.of("loop"));
+        Files.createFile(directory.resolve("file"));
+        path = directory.resolve(name);
+
+        assertUnwritable(words);
+    }
+
+    @Test
+    void writesNothingRatherThanABrokenFile() throws IOException {
+        assertFailed("ETCD_NAME would be", write("quo\"te"));
+        assertEquals(List.of(), names());
+    }
+
+    private Result write(String name) {
+        List<Entry> entries = List.of(new Entry(name, "http://10.0.0.1:2380"));
+        return ask(new Write(new InitialCluster(State.NEW, name, entries, "", false), results.ref()));
+    }
+
+    private Result check() {
+        return ask(new Check(results.ref()));
+    }
+
+    private Result ask(Command command) {
+        var settings = new PeersFileSettings(path, PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.empty());
+        OneThread.KIT
+                .spawn(PeersFileWriter.create(FilesystemPeersFile.at(path), settings))
+                .tell(command);
+        return results.receiveMessage();
+    }
+
+    /** Asserts that a write fails, and that a check predicts it. */
+    private void assertUnwritable(String words) {
+        Result written = write("me");
+        assertFailed(words, written);
+        assertEquals(withoutTemporaryName(written), withoutTemporaryName(check()));
+    }
+
+    private void assertFailed(String words, Result result) {
+        assertEquals(Status.FAILED, result.status());
+        assertTrue(result.message().startsWith("cannot write the peers file " + path + ": "), result.message());
+        assertTrue(result.message().contains(words), result.message());
+    }
+
+    private static String withoutTemporaryName(Result result) {
+        return result.toString().replaceAll("-[0-9]+\\.tmp", "");
+    }
+
+    private List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(found -> String.valueOf(found.getFileName()))
+                    .sorted()
+                    .toList();
         }
     }
 }

@@ -70,7 +70,7 @@ final class OwnDataTest extends ReconcilerFixture {
         assertEquals(
                 "i-0000000a=http://10.0.0.1:2380",
                 write.cluster().entries().get(0).toString());
-        write.replyTo().tell(new PeersFileWriter.Written(PATH));
+        write.replyTo().tell(WRITTEN);
         assertDone();
     }
 

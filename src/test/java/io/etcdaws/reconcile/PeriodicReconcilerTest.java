@@ -34,7 +34,6 @@ import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
-import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +71,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     private void fileIsRight() {
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Unchanged(PATH));
+        told(State.NEW).replyTo().tell(UNCHANGED);
     }
 
     /** Runs two rounds: the first puts the peers file in place, and the second needs no change. */
@@ -201,7 +200,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     void aPeersFileThatCannotBeWrittenIsTriedAgain() {
         allServe();
         start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(new PeersFileWriter.WriteFailed("the disk is full"));
+        told(State.NEW).replyTo().tell(DISK_FULL);
         assertFalse(last().settled());
         rests(Duration.ofSeconds(2));
         scanned(THREE_MARKED);
@@ -474,7 +473,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         allServe();
         start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Written(PATH));
+        told(State.NEW).replyTo().tell(WRITTEN);
         changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         scannedLater(THREE_MARKED);
         fileIsRight();
@@ -486,10 +485,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         start();
         scanned(asMember());
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Written(PATH));
+        told(State.NEW).replyTo().tell(WRITTEN);
         ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         assertEquals(List.of(), outcomes);
-        run.replyTo().tell(new ChangeCommand.Ran(1, Duration.ofSeconds(1), "reload failed"));
+        run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
         ended(ExitCode.DONE, "wrote");
     }
 
@@ -505,13 +504,13 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         allServe();
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Written(PATH));
+        told(State.NEW).replyTo().tell(WRITTEN);
         ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         reconciler.tell(new Reconciler.Finish());
         assertEquals(List.of(), outcomes);
         pass(INTERVAL);
         aws.expectNoMessage(Duration.ZERO);
-        run.replyTo().tell(new ChangeCommand.Ran(0, Duration.ofSeconds(1), ""));
+        run.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
         ended(ExitCode.DONE, "stopped");
     }
 

@@ -32,9 +32,10 @@ import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
+import io.etcdaws.peersfile.PeersFileWriter.Result;
+import io.etcdaws.peersfile.PeersFileWriter.Status;
 import io.etcdaws.peersfile.PeersFileWriter.Write;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +63,9 @@ abstract class ReconcilerFixture {
     static final List<Duration> PAUSES =
             List.of(Duration.ofMillis(100), Duration.ofMillis(150), Duration.ofMillis(225), Duration.ofMillis(300));
 
-    static final Path PATH = Path.of("/etc/sysconfig/etcd-peers");
+    static final Result WRITTEN = new Result(Status.WRITTEN, "wrote the file");
+    static final Result UNCHANGED = new Result(Status.UNCHANGED, "the file is up to date");
+    static final Result DISK_FULL = new Result(Status.FAILED, "the disk is full");
     static final Group ALONE = group(instance(1));
     static final Group PAIR = group(instance(1), instance(2));
     static final Group THREE = group(instance(1), instance(2), instance(3));
@@ -254,7 +257,7 @@ abstract class ReconcilerFixture {
     }
 
     void canBeWritten() {
-        writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(new PeersFileWriter.Writable());
+        writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(UNCHANGED);
     }
 
     /** Confirms that the peers file is writable, and returns the change that the reconciler then requests. */

@@ -46,8 +46,8 @@ class ReconcilerTest extends ReconcilerFixture {
     void writesThePeersFileAndIsDone() {
         Group group = asMember();
         ActorRef<Reconciler.Command> reconciler = start(group);
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Written(PATH));
-        Outcome outcome = ended(ExitCode.DONE, "wrote " + PATH);
+        told(State.NEW).replyTo().tell(WRITTEN);
+        Outcome outcome = ended(ExitCode.DONE, WRITTEN.message());
         assertEquals(group, outcome.observation().orElseThrow().group());
         assertInstanceOf(WritePeersFile.class, outcome.decision().orElseThrow());
         writer.expectTerminated(reconciler);
@@ -56,8 +56,8 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void isDoneIfTheFileIsUpToDate() {
         start(asMember());
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Unchanged(PATH));
-        ended(ExitCode.DONE, PATH + " is up to date");
+        told(State.NEW).replyTo().tell(UNCHANGED);
+        ended(ExitCode.DONE, UNCHANGED.message());
     }
 
     @Test
@@ -72,7 +72,7 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void endsIfTheFileCannotBeWritten() {
         start(asMember());
-        told(State.NEW).replyTo().tell(new PeersFileWriter.WriteFailed("the disk is full"));
+        told(State.NEW).replyTo().tell(DISK_FULL);
         ended(ExitCode.PEERS_FILE, "the disk is full");
     }
 
@@ -94,7 +94,7 @@ class ReconcilerTest extends ReconcilerFixture {
         scanned(group);
         PeersFileWriter.Write write = told(State.EXISTING);
         assertEquals(3, write.cluster().entries().size());
-        write.replyTo().tell(new PeersFileWriter.Written(PATH));
+        write.replyTo().tell(WRITTEN);
         ended(ExitCode.DONE, "wrote");
         changer.expectNoMessage(Duration.ZERO);
     }
@@ -105,7 +105,7 @@ class ReconcilerTest extends ReconcilerFixture {
         start(group);
         pass(STABLE_MARGIN);
         scanned(group);
-        told(State.NEW).replyTo().tell(new PeersFileWriter.Written(PATH));
+        told(State.NEW).replyTo().tell(WRITTEN);
         ended(ExitCode.DONE, "wrote");
     }
 
@@ -297,9 +297,9 @@ class ReconcilerTest extends ReconcilerFixture {
     void endsOnceWhateverComesLater() {
         ActorRef<Reconciler.Command> reconciler = start(asMember());
         PeersFileWriter.Write write = told(State.NEW);
-        write.replyTo().tell(new PeersFileWriter.Written(PATH));
+        write.replyTo().tell(WRITTEN);
         writer.expectTerminated(reconciler);
-        write.replyTo().tell(new PeersFileWriter.WriteFailed("late"));
+        write.replyTo().tell(DISK_FULL);
         pass(TIMEOUT);
         ended(ExitCode.DONE, "wrote");
     }
@@ -310,16 +310,14 @@ class ReconcilerTest extends ReconcilerFixture {
         PeersFileWriter.Write write = told(State.NEW);
         pass(TIMEOUT);
         writer.expectTerminated(reconciler);
-        write.replyTo().tell(new PeersFileWriter.Written(PATH));
+        write.replyTo().tell(WRITTEN);
         ended(ExitCode.TIMED_OUT, "writing the peers file");
     }
 
     @Test
     void aChangeIsNotMadeIfTheFileCouldNotBeWrittenAfterwards() {
         start(asJoiner());
-        writer.expectMessageClass(PeersFileWriter.Check.class)
-                .replyTo()
-                .tell(new PeersFileWriter.WriteFailed("the disk is full"));
+        writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(DISK_FULL);
         changer.expectNoMessage(Duration.ZERO);
         ended(ExitCode.PEERS_FILE, "the disk is full");
     }

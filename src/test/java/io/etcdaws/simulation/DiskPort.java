@@ -3,10 +3,8 @@ package io.etcdaws.simulation;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.peersfile.PeersFile;
-import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.LocalFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Connects one copy of the program to its machine's disk. */
@@ -22,25 +20,26 @@ final class DiskPort implements PeersFile, LocalFiles {
     }
 
     @Override
-    public PeersFileWriter.Event write(byte[] content) {
+    public boolean write(String text) throws IOException {
         SimulatedInstance machine = program.machine;
         if (!program.calls() || machine.fileUnwritable) {
-            return new PeersFileWriter.WriteFailed("the disk is full");
+            throw new IOException("the disk is full");
         }
-        String text = new String(content, StandardCharsets.UTF_8);
         if (text.equals(machine.peersFile)) {
-            return new PeersFileWriter.Unchanged(Program.FILE);
+            return false;
         }
         machine.peersFile = text;
         world.wrote(program, text);
         program.calls();
-        return new PeersFileWriter.Written(Program.FILE);
+        return true;
     }
 
     @Override
-    public Optional<String> checkWritable() {
+    public void checkWritable() throws IOException {
         program.calls();
-        return program.machine.fileUnwritable ? Optional.of("the disk is full") : Optional.empty();
+        if (program.machine.fileUnwritable) {
+            throw new IOException("the disk is full");
+        }
     }
 
     @Override
