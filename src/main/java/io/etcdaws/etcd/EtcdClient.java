@@ -64,6 +64,14 @@ public interface EtcdClient {
      */
     CompletionStage<PeerState> probe(Endpoint peer, Duration deadline);
 
+    /**
+     * Like {@link #probe}, but may ask only for the status. If that is unchanged, the health and the member list are
+     * assumed to be unchanged, too. See {@link io.etcdaws.membership.Recheck} for what this result is good for.
+     */
+    default CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+        return probe(peer, deadline);
+    }
+
     /** Probes several peers at once, each with its own deadline. */
     default CompletionStage<Map<Endpoint, PeerState>> probe(Map<Endpoint, Duration> peers) {
         Map<Endpoint, CompletableFuture<PeerState>> asked = new LinkedHashMap<>();

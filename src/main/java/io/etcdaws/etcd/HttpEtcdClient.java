@@ -5,6 +5,7 @@ import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.MembersApi.Dialect;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Endpoint;
+import io.etcdaws.membership.EtcdVersion;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
@@ -66,6 +67,18 @@ public final class HttpEtcdClient implements EtcdClient {
                                 clientPort(conversation, peer),
                                 new PeerPort(conversation, peer.peerUrl(), restored))
                         .run());
+    }
+
+    @Override
+    public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+        VersionReply version =
+                new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
+        return ask(
+                        deadline.minus(margin(deadline)),
+                        conversation -> clientPort(conversation, peer).find(version))
+                .handle((found, failure) -> failure == null && found.status().confirms(before)
+                        ? before.at(found.status().index(), found.status().database())
+                        : new PeerState.Silent("its status is not confirmed"));
     }
 
     /**

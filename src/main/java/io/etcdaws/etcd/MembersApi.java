@@ -46,7 +46,16 @@ interface MembersApi {
             long term,
             long index,
             long revision,
-            Database database) {}
+            Database database,
+            String version) {
+        boolean confirms(PeerState.Serving before) {
+            return cluster.equals(before.cluster())
+                    && self.equals(before.self())
+                    && leader.equals(before.leader())
+                    && term == before.term()
+                    && version.equals(before.version());
+        }
+    }
 
     Dialect dialect();
 

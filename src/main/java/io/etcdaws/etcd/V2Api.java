@@ -43,7 +43,16 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
             ClusterId cluster = EtcdJson.read(members, V2Api::clusterOf);
             return self().thenCombine(
                             leader(),
-                            (self, leader) -> new Status(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN));
+                            (self, leader) -> new Status(
+                                    cluster,
+                                    self,
+                                    leader,
+                                    false,
+                                    0,
+                                    0,
+                                    0,
+                                    Database.UNKNOWN,
+                                    dialect.version().text()));
         });
     }
 

@@ -71,7 +71,8 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
                         EtcdJson.unsigned(answer, "dbSize"),
                         EtcdJson.unsigned(answer, "dbSizeInUse"),
                         alarms.contains(NO_SPACE),
-                        alarms.contains(CORRUPT)));
+                        alarms.contains(CORRUPT)),
+                EtcdJson.text(answer, "version"));
     }
 
     @Override

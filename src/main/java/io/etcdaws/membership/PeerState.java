@@ -92,6 +92,23 @@ public sealed interface PeerState {
             members = List.copyOf(members);
         }
 
+        /** The same state after more writes. */
+        public Serving at(long newIndex, Database newDatabase) {
+            return new Serving(
+                    cluster,
+                    self,
+                    members,
+                    leader,
+                    healthy,
+                    learner,
+                    version,
+                    clusterVersion,
+                    term,
+                    newIndex,
+                    newDatabase,
+                    api);
+        }
+
         /** Whether it is the leader and still has quorum. */
         public boolean leads() {
             return healthy && leader.filter(self::equals).isPresent();

@@ -165,8 +165,7 @@ final class ObservationDraft {
             }
         }
         for (InstanceId id : lost()) {
-            if (theGroup().find(id).isEmpty()
-                    && !isFresh(memory.periodic().lost().get(id), now)) {
+            if (group().find(id).isEmpty() && !isFresh(memory.periodic().lost().get(id), now)) {
                 ids.add(id);
             }
         }
@@ -193,21 +192,18 @@ final class ObservationDraft {
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
         reads.replaceAll((member, read) -> serving.contains(member) ? read.provingNothing() : read);
-        memory = memory.withoutProofs(serving)
-                .withReads(reads)
-                .withClusters(theGroup().clusters(peers, self));
-        if (!theGroup().isQuiet(peers)) {
+        memory = memory.withoutProofs(serving).withReads(reads).withClusters(group().clusters(peers, self));
+        if (!group().isQuiet(peers)) {
             memory = memory.notQuiet();
         }
         memory = memory.with(memory.periodic()
-                .withGroup(theGroup(), readsOfLost(), policy)
+                .withGroup(group(), readsOfLost(), policy)
                 .withLearners(learners(), now)
-                .withMark(
-                        theGroup().clusterMark().filter(mark -> !mark.forming()).isPresent()));
+                .withMark(group().clusterMark().filter(mark -> !mark.forming()).isPresent()));
         return new Observation(
                 now,
                 self,
-                theGroup(),
+                group(),
                 memory.groupSince(),
                 memory.groupScannedAt(),
                 memory.groupScans(),
@@ -222,7 +218,7 @@ final class ObservationDraft {
         PeriodicMemory periodic = memory.periodic();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
-        Optional<LifecycleState> state = theGroup().find(self.id()).flatMap(Instance::lifecycle);
+        Optional<LifecycleState> state = group().find(self.id()).flatMap(Instance::lifecycle);
         return new Continuity(
                 situation.settled(),
                 memory.clusterSeen(),
@@ -239,14 +235,13 @@ final class ObservationDraft {
 
     /** Empty in one-shot mode, which has no earlier answer. */
     private Set<InstanceId> lost() {
-        return policy.periodic().isPresent() ? memory.periodic().lostBy(theGroup()) : Set.of();
+        return policy.periodic().isPresent() ? memory.periodic().lostBy(group()) : Set.of();
     }
 
     private Map<InstanceId, Sighting> readsOfLost() {
         Map<InstanceId, Sighting> reads = new HashMap<>();
         for (InstanceId id : lost()) {
-            theGroup()
-                    .find(id)
+            group().find(id)
                     .map(held -> Sighting.once(Optional.of(id), held.state(), true, memory.groupScannedAt()))
                     .or(() -> Optional.ofNullable(foundById.get(id))
                             .map(found -> Sighting.once(Optional.of(id), found.state(), false, lookedUpAt)))
@@ -318,9 +313,9 @@ final class ObservationDraft {
 
     private Optional<Instance> inGroup(Member member) {
         return InstanceId.fromName(member.name())
-                .map(theGroup()::find)
+                .map(group()::find)
                 .orElseGet(() -> member.peerUrls().stream()
-                        .flatMap(url -> theGroup().findAt(url.host()).stream())
+                        .flatMap(url -> group().findAt(url.host()).stream())
                         .findFirst()
                         .or(() -> whereItServes(member)));
     }
@@ -330,11 +325,11 @@ final class ObservationDraft {
         return peers.entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof PeerState.Serving serving
                         && serving.self().equals(member.id()))
-                .flatMap(peer -> theGroup().findAt(peer.getKey()).stream())
+                .flatMap(peer -> group().findAt(peer.getKey()).stream())
                 .findFirst();
     }
 
-    private Group theGroup() {
+    Group group() {
         if (group == null) {
             throw new IllegalStateException("the group was not scanned yet");
         }

@@ -12,6 +12,7 @@ import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Silent;
+import io.etcdaws.membership.Recheck;
 import io.etcdaws.reconcile.ObservationDraft.LookUps;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -84,6 +86,7 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
     private final Sources sources;
     private final Node self;
     private final ObservationDraft draft;
+    private final Recheck recheck;
     private final Supplier<CompletableFuture<LocalFiles.Found>> files;
     private final InstantSource clock;
     private final ActorRef<Reply> replyTo;
@@ -95,6 +98,7 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
             Sources sources,
             Node self,
             ObservationDraft draft,
+            Recheck recheck,
             Supplier<CompletableFuture<LocalFiles.Found>> files,
             InstantSource clock,
             ActorRef<Reply> replyTo) {
@@ -103,6 +107,7 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
         this.sources = sources;
         this.self = self;
         this.draft = draft;
+        this.recheck = recheck;
         this.files = files;
         this.clock = clock;
         this.replyTo = replyTo;
@@ -117,13 +122,14 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
             Sources sources,
             Node self,
             ObservationDraft draft,
+            Recheck recheck,
             Supplier<CompletableFuture<LocalFiles.Found>> files,
             GroupScanner.Depth depth,
             Optional<Group> last,
             InstantSource clock,
             ActorRef<Reply> replyTo) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            Observer observer = new Observer(context, timers, sources, self, draft, files, clock, replyTo);
+            Observer observer = new Observer(context, timers, sources, self, draft, recheck, files, clock, replyTo);
             if (last.isPresent()) {
                 observer.probe(draft.remembered(last.get()));
             } else {
@@ -177,14 +183,19 @@ public final class Observer extends AbstractBehavior<Observer.Command> {
         for (Endpoint endpoint : endpoints) {
             getContext()
                     .pipeToSelf(
-                            CompletableFuture.completedStage(endpoint)
-                                    .thenCompose(peer -> sources.etcd().probe(peer, timeout)),
+                            CompletableFuture.completedStage(endpoint).thenCompose(this::ask),
                             (state, failure) -> new PeerProbed(
                                     endpoint.address(), failure == null ? state : broken(endpoint, failure)));
             // Starts after the client's own timeout, which gives a better answer, and ends the round if that one fails.
             Silent silent = new Silent("no answer within " + timeout.toMillis() + " ms");
             timers.startSingleTimer(endpoint, new PeerProbed(endpoint.address(), silent), timeout);
         }
+    }
+
+    private CompletionStage<PeerState> ask(Endpoint peer) {
+        return recheck.lastStateOf(peer.address(), self, draft.group())
+                .map(before -> sources.etcd().recheck(peer, before, sources.probeTimeout()))
+                .orElseGet(() -> sources.etcd().probe(peer, sources.probeTimeout()));
     }
 
     /** A bug. The peer must not count as absent. */

@@ -20,6 +20,7 @@ import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Policy.Role;
+import io.etcdaws.membership.Recheck;
 import io.etcdaws.membership.Restart;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
@@ -135,6 +136,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Optional<Group> lastGroup = Optional.empty();
     private Optional<Instant> groupMissingSince = Optional.empty();
     private Optional<AwsFailure> withoutAws = Optional.empty();
+    private Recheck recheck = Recheck.NONE;
     private boolean converged;
     private boolean noticesRead;
     private boolean noticedMeanwhile;
@@ -343,6 +345,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         hooks.beginRound();
         noticedMeanwhile = false;
         withoutAws = Optional.empty();
+        if (!converged || run.situation().notice().isPresent()) {
+            recheck = Recheck.NONE;
+        }
         run.beginRound();
         // Also loads the current certificates for the probes.
         getContext()
@@ -396,6 +401,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                         services.observing(),
                         self.orElseThrow(),
                         draft,
+                        recheck,
                         () -> run.onDisk(services.files()::read),
                         // A cluster that needed no change is only checked briefly.
                         converged ? Depth.LIGHT : Depth.FULL,
@@ -461,10 +467,15 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         Observed observed = upToDate((Observed) answered.reply());
         Observation seen = observed.observation();
+        Decision decided = Decider.decide(seen, run.policy());
+        if (!recheck.allows(decided, seen)) {
+            recheck = Recheck.NONE;
+            return observe(withoutAws.map(failure -> seen.group()));
+        }
+        recheck = Recheck.after(run.round(), seen, decided);
         groupMissingSince = Optional.empty();
         lastGroup = Optional.of(seen.group());
         run.narrator().observed(seen);
-        Decision decided = Decider.decide(seen, run.policy());
         memory = observed.memory().with(observed.memory().periodic().withDecision(decided, run.now()));
         run.decided(seen, decided, local.flatMap(LocalFiles.Found::expiring));
         if (mode() == Mode.PLAN) {

@@ -81,6 +81,10 @@ final class Run {
         return services.clock().instant();
     }
 
+    long round() {
+        return round;
+    }
+
     void beginRound() {
         round++;
         startedAt = now();

@@ -156,6 +156,21 @@ class HttpEtcdClientProbeTest {
     }
 
     @Test
+    void rechecksWithTheStatusAlone() {
+        serving(etcd.clientPort, "3.4.23");
+        Serving before = (Serving) etcd.probe();
+        etcd.clientPort.on("GET /version", HANG).on("POST /v3/cluster/member/list", HANG);
+        assertEquals(before, recheck(before.at(0, before.database())));
+        etcd.clientPort.on("POST /v3/maintenance/status", Transcripts.STATUS_NO_LEADER);
+        assertInstanceOf(Silent.class, recheck(before));
+    }
+
+    private PeerState recheck(Serving before) {
+        return HttpEtcdClientFixture.await(
+                etcd.client().recheck(etcd.endpoint(), before, HttpEtcdClientFixture.PATIENT));
+    }
+
+    @Test
     void rejectsUnusableAdvertisedUrls() {
         assertTrue(rejection("http://127.0.0.1:99999").contains("is not a valid URL"));
         assertTrue(rejection("nonsense").contains("is not a valid URL"));

@@ -29,6 +29,9 @@ final class FakePeers {
     EtcdClient client() {
         return (EtcdClient) Proxy.newProxyInstance(
                 EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
+                    if (call.getName().equals("recheck")) {
+                        return recheck((Endpoint) arguments[0], (PeerState) arguments[1]);
+                    }
                     assertEquals("probe", call.getName(), "who observes asks for nothing but probes");
                     return probe((Endpoint) arguments[0]);
                 });
@@ -42,6 +45,12 @@ final class FakePeers {
         if (asking != null) {
             asking.complete(state);
         }
+    }
+
+    /** The worst case: the status of a peer that still serves hides every change. */
+    private CompletionStage<PeerState> recheck(Endpoint peer, PeerState before) {
+        PeerState state = states.get(peer.address());
+        return CompletableFuture.completedFuture(state instanceof PeerState.Serving ? before : state);
     }
 
     private CompletionStage<PeerState> probe(Endpoint peer) {

@@ -30,6 +30,7 @@ import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.PeersFileState;
 import io.etcdaws.membership.Policy.Role;
+import io.etcdaws.membership.Recheck;
 import io.etcdaws.membership.Sighting;
 import io.etcdaws.reconcile.Observer.ObservationFailed;
 import io.etcdaws.reconcile.Observer.Observed;
@@ -76,6 +77,7 @@ class ObserverTest {
                         Samples::endpoint,
                         Duration.ofSeconds(2),
                         Memory.blank()),
+                Recheck.NONE,
                 () -> CompletableFuture.completedFuture(
                         new LocalFiles.Found(data, Optional.empty(), Optional.empty(), false, Optional.empty())),
                 Depth.LIGHT,

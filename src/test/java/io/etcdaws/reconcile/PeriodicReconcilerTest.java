@@ -111,6 +111,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         fileIsRight();
         pass(INTERVAL);
         scanned(THREE_MARKED, Depth.LIGHT);
+        scanned(THREE_MARKED, Depth.LIGHT); // The missing status requires full probes.
         assertFalse(last().converged());
         pass(INTERVAL);
         scanned(THREE_MARKED, Depth.FULL);
@@ -248,7 +249,31 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         pass(INTERVAL);
         isInterrupted();
         scanned(THREE_MARKED);
+        assertEquals(2, rounds.size());
+        changer.expectNoMessage(Duration.ZERO); // A status is not enough for a change.
+        scanned(THREE_MARKED);
         assertEquals(new Remove(A), askedFor().change());
+    }
+
+    @Test
+    void probesOtherMembersInEveryTenthRoundWhileNothingChanges() {
+        converged();
+        etcd.asked.clear();
+        for (int round = 0; round < 10; round++) {
+            scannedLater(THREE_MARKED);
+            fileIsRight();
+        }
+        assertEquals(10 + 2, etcd.asked.size());
+    }
+
+    @Test
+    void probesAllMembersIfTheListOfItsOwnMemberChanges() {
+        converged();
+        etcd.asked.clear();
+        etcd.answer(1, serving(1, A, B));
+        scannedLater(THREE_MARKED);
+        scanned(THREE_MARKED);
+        assertEquals(1 + 3, etcd.asked.size());
     }
 
     private void isInterrupted() {

@@ -52,6 +52,17 @@ final class EtcdPort implements EtcdClient {
         return answer;
     }
 
+    /** A status says nothing about the quorum or the member list. */
+    @Override
+    public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+        return probe(peer, deadline)
+                .thenApply(state -> state instanceof PeerState.Serving now
+                                && now.self().equals(before.self())
+                                && now.leader().equals(before.leader())
+                        ? before.at(now.index(), now.database())
+                        : SILENT);
+    }
+
     /** Delivers a probe to an address. */
     private void arrive(Address to, CompletableFuture<PeerState> answer, long back, long patience) {
         PeerState seen = reachable(to) ? world.api.look(to) : SILENT;
