@@ -77,7 +77,8 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     @Override
     public DecisionJson on(TransferLeadership move) {
-        return with("to", move.to());
+        // Scripts rely on this name.
+        return with("kind", "move-leadership").with("to", move.to());
     }
 
     @Override

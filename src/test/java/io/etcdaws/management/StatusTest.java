@@ -12,6 +12,7 @@ import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.HoldLifecycle;
@@ -20,6 +21,7 @@ import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Rule;
+import io.etcdaws.membership.SeenCluster;
 import io.etcdaws.membership.Transition;
 import java.time.Duration;
 import java.util.List;
@@ -114,6 +116,9 @@ class StatusTest {
                 DecisionJson.of(Sights.converged()).get("initialClusterState").getAsString());
         Decision mark = new Decision.WriteMark(ClusterMark.of(Samples.CLUSTER), Sights.reason(Rule.MARK_GROUP));
         assertEquals("c1", DecisionJson.of(mark).get("mark").getAsString());
+        ClusterView view = SeenCluster.in(Sights.healthy()).orElseThrow().view();
+        Decision transfer = new Decision.TransferLeadership(Sights.MEMBERS.get(1), view, hold.reason());
+        assertEquals("move-leadership", DecisionJson.of(transfer).get("kind").getAsString());
     }
 
     /** The status value at a path such as {@code history.0.startedAt}; empty if the path does not exist. */

@@ -73,7 +73,7 @@ final class Golden {
             return "leave to " + letter(left.to()) + ": " + change(left.change());
         }
         if (decision instanceof TransferLeadership move) {
-            return "move leadership to " + letter(move.to());
+            return "transfer leadership to " + letter(move.to());
         }
         return decision instanceof WriteMark write ? "write mark " + write.mark() : kind(decision);
     }

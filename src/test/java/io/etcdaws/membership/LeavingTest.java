@@ -49,7 +49,7 @@ class LeavingTest {
     @ParameterizedTest
     // The group still shows this instance in service: its answer is older than the notice, and a hook may hold the
     // instance.
-    @CsvSource({"TERMINATING, wait until safe", "INTERRUPTED, remove a", "AT_RISK, move leadership to b"})
+    @CsvSource({"TERMINATING, wait until safe", "INTERRUPTED, remove a", "AT_RISK, transfer leadership to b"})
     void aNeededMemberLeavesOnlyOnTermination(Kind kind, String decided) {
         assertDecides(decided, scene(kind));
     }
@@ -80,7 +80,7 @@ class LeavingTest {
     void aNodeAtRiskTransfersTheLeadershipOnceAndOneThatEndsWheneverItLeads() {
         assertDecides("converged", scene(Kind.AT_RISK).transferred());
         assertDecides(
-                "move leadership to b",
+                "transfer leadership to b",
                 scene(Kind.TERMINATING).peer("c", "silent").transferred());
     }
 
@@ -92,7 +92,7 @@ class LeavingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, remove a", "2, remove a", "3, move leadership to b"})
+    @CsvSource({"1, remove a", "2, remove a", "3, transfer leadership to b"})
     void aNodeAtRiskLeavesOnlyIfTheGroupHasItsVotersWithoutIt(int desired, String decided) {
         assertDecides(decided, scene(Kind.AT_RISK).desired(desired));
     }
@@ -102,7 +102,7 @@ class LeavingTest {
     void aVoterThatIsNotHealthyReplacesNobodyAtRisk(String seen) {
         // The three remaining voters would need two for a quorum.
         assertDecides(
-                "move leadership to b",
+                "transfer leadership to b",
                 scene(Kind.AT_RISK, "a leader", "b voter", "c voter " + seen, "d voter")
                         .desired(3));
     }
@@ -110,7 +110,7 @@ class LeavingTest {
     @Test
     void aVoterThatTheGroupDoesNotExpectReplacesNobodyAtRisk() {
         assertDecides(
-                "move leadership to b",
+                "transfer leadership to b",
                 scene(Kind.AT_RISK, "a leader", "b voter", "c voter, Terminating")
                         .desired(2));
     }
@@ -118,18 +118,18 @@ class LeavingTest {
     @Test
     void aNodeAtRiskLeavesOnlyIfQuorumRemains() {
         // One healthy voter meets the desired capacity, but is not a quorum of the two remaining voters.
-        assertDecides("move leadership to b", scene(Kind.AT_RISK).desired(1).peer("c", "silent"));
+        assertDecides("transfer leadership to b", scene(Kind.AT_RISK).desired(1).peer("c", "silent"));
     }
 
     @Test
     void anUnhealthyVoterNeverGetsTheLeadership() {
-        assertDecides("move leadership to c", scene(Kind.AT_RISK).peer("b", "silent"));
+        assertDecides("transfer leadership to c", scene(Kind.AT_RISK).peer("b", "silent"));
     }
 
     @Test
     void leadershipWrapsAroundToTheLowestId() {
         assertDecides(
-                "move leadership to a",
+                "transfer leadership to a",
                 Scene.of("c").settled().notice(Kind.AT_RISK).nodes("a voter", "b voter", "c leader"));
     }
 

@@ -56,7 +56,7 @@ class SmallWorldsTest {
             "leave-cluster change membership",
             "leave-cluster complete terminating",
             "leave-cluster hold terminating",
-            "leave-cluster move leadership",
+            "leave-cluster transfer leadership",
             "leave-cluster wait for others",
             "leave-cluster wait until safe",
             "confirm-group-loss wait for time",
