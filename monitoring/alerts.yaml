@@ -81,7 +81,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            A snapshot of the etcd cluster {{ $labels.group }} could not be restored in a test. You may have no backup that
+            A snapshot of the etcd cluster {{ $labels.group }} could not be restored in a drill. You may have no backup that
             works.
           runbook_url: docs/alerts.md#backups-fail
 

@@ -37,16 +37,19 @@ final class CurlOptions {
         int equals = word.indexOf('=');
         boolean joined = word.startsWith("--") && equals > 0;
         String option = joined ? word.substring(0, equals) : word;
-        return switch (option) {
-            case "--cacert", "--cert", "--key" -> {
-                String value = joined ? word.substring(equals + 1) : rest.hasNext() ? rest.next() : "";
-                yield new GivenValue(keyOf(option), requireFile(option, value), ORIGIN + ", " + option);
-            }
-            case "-k", "--insecure" -> new GivenValue("etcd.tls.insecure-skip-verify", "true", ORIGIN + ", " + option);
+        if (option.equals("-k") || option.equals("--insecure")) {
+            return new GivenValue("etcd.tls.insecure-skip-verify", "true", ORIGIN + ", " + option);
+        }
+        String key = switch (option) {
+            case "--cacert" -> "etcd.tls.ca-file";
+            case "--cert" -> "etcd.tls.cert-file";
+            case "--key" -> "etcd.tls.key-file";
             default ->
                 throw new ConfigurationException(VARIABLE + " contains " + shown(option)
                         + ", which is not supported. Supported are --cacert, --cert, --key and -k (--insecure)");
         };
+        String value = joined ? word.substring(equals + 1) : rest.hasNext() ? rest.next() : "";
+        return new GivenValue(key, requireFile(option, value), ORIGIN + ", " + option);
     }
 
     /** Only the name of the option, because a password may follow. */
@@ -58,14 +61,6 @@ final class CurlOptions {
             return "a word that is not an option";
         }
         return option.length() > 2 ? option.substring(0, 2) + "…" : option;
-    }
-
-    private static String keyOf(String option) {
-        return switch (option) {
-            case "--cacert" -> "etcd.tls.ca-file";
-            case "--cert" -> "etcd.tls.cert-file";
-            default -> "etcd.tls.key-file";
-        };
     }
 
     private static String requireFile(String option, String value) {

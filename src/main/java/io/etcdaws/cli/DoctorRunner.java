@@ -1,10 +1,9 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.cli.CommandLineParser.Examine;
-import io.etcdaws.cli.Invocation.OutputFormat;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberMetrics;
 import io.etcdaws.management.Json;
 import io.etcdaws.membership.Address;
@@ -23,10 +22,8 @@ import io.etcdaws.membership.Upgrade;
 import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -44,27 +41,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the command that checks this node and its cluster. */
-final class DoctorRunner {
-    private final Settings settings;
-    private final PrintStream results;
-
-    DoctorRunner(Settings settings, PrintStream results) {
-        this.settings = settings;
-        this.results = results;
-    }
-
-    ExitCode run(Examine command) {
-        List<Check> checks = checks(command.upgradeTo());
-        results.print(command.invocation().output() == OutputFormat.JSON ? json(checks) : text(checks));
+record DoctorRunner(Session session) {
+    ExitCode run() {
+        List<Check> checks = checks(session.invocation.value(Option.UPGRADE_TO, EtcdVersion.class));
+        session.results.print(session.invocation.output() == OutputFormat.JSON ? json(checks) : text(checks));
         return checks.stream().allMatch(Check::holds) ? ExitCode.DONE : ExitCode.UNHEALTHY;
     }
 
     /** Without an observation, only the reason can be reported. */
     private List<Check> checks(Optional<EtcdVersion> upgradeTo) {
-        try (GroupObserver observer = new GroupObserver(settings)) {
-            Observation seen = observer.look();
-            List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts(observer, seen)));
-            EtcdData data = settings.dataDirectory().data();
+        try {
+            Observation seen = session.look();
+            List<Check> checks = new ArrayList<>(Checkup.of(seen, session.settings.policy(), facts(seen)));
+            EtcdData data = session.settings.dataDirectory().data();
             upgradeTo.ifPresent(
                     version -> checks.addAll(Upgrade.to(version, seen, data.optionsOfEtcd(), data.hasV2Keys())));
             return checks;
@@ -93,14 +82,14 @@ final class DoctorRunner {
         return new Check(name, String.valueOf(failure.getMessage()), Optional.of(fix));
     }
 
-    private Checkup.Facts facts(GroupObserver observer, Observation seen) throws CredentialsException {
+    private Checkup.Facts facts(Observation seen) throws CredentialsException {
         Map<Address, MemberMetrics> metrics = new HashMap<>();
         Map<MemberId, Set<MemberId>> connections = new HashMap<>();
         List<Duration> clocksOff = new ArrayList<>();
         for (Map.Entry<Address, PeerState> peer : seen.peers().entrySet()) {
             // A silent address would take the whole timeout.
             if (peer.getValue() instanceof Serving serving) {
-                Optional<MemberMetrics> told = observer.metrics(peer.getKey());
+                Optional<MemberMetrics> told = metrics(peer.getKey());
                 told.ifPresent(it -> {
                     metrics.put(peer.getKey(), it);
                     connections.put(serving.self(), it.connected());
@@ -111,13 +100,13 @@ final class DoctorRunner {
             }
         }
         Map<String, Instant> certificates = new TreeMap<>();
-        Credentials credentials = new CredentialFiles(settings.etcd()).load();
+        Credentials credentials = new CredentialFiles(session.settings.etcd()).load();
         credentials.expiries().forEach(expiry -> certificates.put(expiry.file(), expiry.notAfter()));
-        BackupsSeen backups = backups(observer, seen);
+        BackupsSeen backups = backups(seen);
         Map<Transition, String> missingHooks = Map.of();
         Optional<String> denied = Optional.empty();
         try {
-            missingHooks = observer.missingHooks(seen);
+            missingHooks = missingHooks(seen);
         } catch (CommandFailed e) {
             denied = Optional.of(String.valueOf(e.getMessage()));
         }
@@ -139,9 +128,29 @@ final class DoctorRunner {
                 backups.lastDrill());
     }
 
+    /** The metrics of the etcd at an address; empty if it does not report them. */
+    private Optional<MemberMetrics> metrics(Address address) throws CredentialsException {
+        try {
+            return Optional.of(EtcdException.await(session.client().metrics(session.endpoint(address))));
+        } catch (EtcdException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The configured lifecycle hooks that the group does not have. Also tries the calls about them: a heartbeat only delays an action
+     * that is under way.
+     */
+    private Map<Transition, String> missingHooks(Observation seen) throws CommandFailed {
+        String group = seen.group().name();
+        return session.callAws(actions -> actions.hold(seen.self(), group, Transition.LAUNCHING)
+                .thenCompose(done -> actions.hold(seen.self(), group, Transition.TERMINATING))
+                .thenCompose(done -> actions.missingHooks(seen.self(), group)));
+    }
+
     private OptionalDouble diskFree() {
         try {
-            FileStore disk = Files.getFileStore(settings.dataDirectory().path());
+            FileStore disk = Files.getFileStore(session.settings.dataDirectory().path());
             return OptionalDouble.of((double) disk.getUsableSpace() / disk.getTotalSpace());
         } catch (IOException e) {
             // The check of the data reports a directory that is missing or not readable.
@@ -151,8 +160,8 @@ final class DoctorRunner {
 
     private record BackupsSeen(Backups backups, Optional<Instant> lastDrill) {}
 
-    private BackupsSeen backups(GroupObserver observer, Observation seen) {
-        Settings.SnapshotPart part = settings.snapshots();
+    private BackupsSeen backups(Observation seen) {
+        Settings.SnapshotPart part = session.settings.snapshots();
         if (part.location().isEmpty()) {
             return new BackupsSeen(Backups.NOT_CONFIGURED, Optional.empty());
         }
@@ -161,8 +170,8 @@ final class DoctorRunner {
         Optional<Instant> lastDrill = Optional.empty();
         Optional<String> problem = Optional.empty();
         Optional<String> failedDrill = Optional.empty();
-        try (SnapshotStore store = SnapshotStores.open(location, settings, seen, observer.system())) {
-            Snapshots snapshots = Snapshots.of(store, seen.group().name());
+        try {
+            Snapshots snapshots = session.snapshots(location, seen);
             Instant now = snapshots.now(); // Also proves that this node may write.
             Optional<SeenCluster> cluster = SeenCluster.in(seen);
             newest = cluster.isEmpty()
@@ -180,14 +189,10 @@ final class DoctorRunner {
 
     private static String text(List<Check> checks) {
         StringBuilder text = new StringBuilder();
-        checks.forEach(check -> {
-            text.append(check.holds() ? "ok    " : "FAIL  ")
-                    .append(check.name())
-                    .append(": ")
-                    .append(check.finding());
-            check.fix().ifPresent(fix -> text.append(". To fix: ").append(fix));
-            text.append('\n');
-        });
+        for (Check check : checks) {
+            String fix = check.fix().map(it -> ". To fix: " + it).orElse("");
+            text.append((check.holds() ? "ok    " : "FAIL  ") + check.name() + ": " + check.finding() + fix + "\n");
+        }
         return text.toString();
     }
 
@@ -200,14 +205,10 @@ final class DoctorRunner {
     private record Report(boolean ok, List<Line> checks) {}
 
     static String json(List<Check> checks) {
-        return Json.text(new Report(
-                checks.stream().allMatch(Check::holds),
-                checks.stream()
-                        .map(check -> new Line(
-                                check.name(),
-                                check.holds(),
-                                check.finding(),
-                                check.fix().orElse(null)))
-                        .toList()));
+        List<Line> lines = checks.stream()
+                .map(it ->
+                        new Line(it.name(), it.holds(), it.finding(), it.fix().orElse(null)))
+                .toList();
+        return Json.text(new Report(checks.stream().allMatch(Check::holds), lines));
     }
 }

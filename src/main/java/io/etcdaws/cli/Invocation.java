@@ -1,25 +1,41 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
-import java.nio.file.Path;
-import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
-/**
- * The command line.
- *
- * @param dryRun whether to only show the next decision
- * @param givenUp the cluster in {@code --force-new-cluster}
- */
-public record Invocation(
-        Mode mode,
-        boolean dryRun,
-        Optional<Path> config,
-        OutputFormat output,
-        Optional<Duration> timeout,
-        Optional<String> givenUp) {
-    public enum OutputFormat {
-        TEXT,
-        JSON
+/** A parsed command line. */
+record Invocation(Command command, Map<Option, Object> options, Optional<String> argument) {
+    boolean has(Option option) {
+        return options.containsKey(option);
+    }
+
+    <T> Optional<T> value(Option option, Class<T> type) {
+        return Optional.ofNullable(type.cast(options.get(option)));
+    }
+
+    OutputFormat output() {
+        return value(Option.OUTPUT, OutputFormat.class).orElse(OutputFormat.TEXT);
+    }
+
+    /** The mode of the reconciler. Commands only use it to observe. */
+    Mode mode() {
+        if (command != Command.RUN || has(Option.DRY_RUN)) {
+            return Mode.PLAN;
+        }
+        return has(Option.ONCE) ? Mode.ONCE : Mode.PERIODIC;
+    }
+
+    boolean usesPeriodicRules() {
+        return decides() && !has(Option.ONCE);
+    }
+
+    /** The cluster in {@code --force-new-cluster}. */
+    Optional<String> givenUp() {
+        return decides() ? value(Option.FORCE_NEW_CLUSTER, String.class) : Optional.empty();
+    }
+
+    private boolean decides() {
+        return command == Command.RUN || command == Command.PLAN;
     }
 }

@@ -7,7 +7,6 @@ import ch.qos.logback.core.LayoutBase;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.KeyValuePair;
 
 /**
  * Logs one JSON object per line: {@code time}, {@code level}, {@code logger}, {@code message}, and optionally {@code
@@ -21,7 +20,8 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
         json.addProperty("level", event.getLevel().toString());
         json.addProperty("logger", event.getLoggerName());
         json.addProperty("message", event.getFormattedMessage());
-        JsonObject fields = fields(event);
+        JsonObject fields = new JsonObject();
+        event.getMDCPropertyMap().forEach(fields::addProperty);
         if (fields.size() > 0) {
             json.add("fields", fields);
         }
@@ -30,20 +30,5 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
             json.addProperty("exception", ThrowableProxyUtil.asString(thrown));
         }
         return json + "\n";
-    }
-
-    private static JsonObject fields(ILoggingEvent event) {
-        JsonObject fields = new JsonObject();
-        event.getMDCPropertyMap().forEach(fields::addProperty);
-        if (event.getKeyValuePairs() != null) {
-            for (KeyValuePair pair : event.getKeyValuePairs()) {
-                if (pair.value instanceof Number number) {
-                    fields.addProperty(pair.key, number);
-                } else {
-                    fields.addProperty(pair.key, String.valueOf(pair.value));
-                }
-            }
-        }
-        return fields;
     }
 }

@@ -1,14 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.cli.CommandLineParser.Examine;
-import io.etcdaws.cli.CommandLineParser.Maintain;
-import io.etcdaws.cli.CommandLineParser.ManageSnapshots;
 import io.etcdaws.cli.CommandLineParser.Misuse;
-import io.etcdaws.cli.CommandLineParser.Parsed;
-import io.etcdaws.cli.CommandLineParser.Play;
-import io.etcdaws.cli.CommandLineParser.RestoreSnapshot;
-import io.etcdaws.cli.CommandLineParser.Show;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.reconcile.CommandFailed;
@@ -30,6 +23,16 @@ public final class Main {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration TIME_FOR_HOOKS = Duration.ofSeconds(3);
+
+    /** Runs one-shot mode, periodic mode or a plan. Stops everything that it started before it returns. */
+    interface Runner {
+        ExitCode run(Invocation invocation, Settings settings) throws Exception;
+    }
+
+    /** A command that does its work and exits. */
+    private interface Task {
+        ExitCode run(Session session) throws Exception;
+    }
 
     private final Map<String, String> environment;
     private final PrintStream results;
@@ -58,31 +61,9 @@ public final class Main {
 
     ExitCode run(String... arguments) {
         try {
-            Parsed parsed = CommandLineParser.parse(arguments);
-            if (parsed instanceof Show show) {
-                results.print(show.text());
-                return ExitCode.DONE;
-            }
-            if (parsed instanceof Play play) {
-                return play(play.options());
-            }
-            if (parsed instanceof RestoreSnapshot command) {
-                return run(command.invocation(), settings -> RestoreRunner.run(command, settings, results));
-            }
-            if (parsed instanceof ManageSnapshots command) {
-                return run(command.invocation(), settings -> new SnapshotRunner(settings, results).run(command));
-            }
-            if (parsed instanceof Examine command) {
-                return run(command.invocation(), settings -> new DoctorRunner(settings, results).run(command));
-            }
-            if (parsed instanceof Maintain command) {
-                Invocation invocation = command.invocation();
-                return run(
-                        invocation, settings -> MaintenanceRunner.run(command.task(), invocation, settings, results));
-            }
-            return parsed instanceof Misuse misuse
-                    ? configurationError(misuse.hint())
-                    : run(((CommandLineParser.Run) parsed).invocation());
+            return run(CommandLineParser.parse(arguments));
+        } catch (Misuse e) {
+            return configurationError(String.valueOf(e.getMessage()));
         } catch (ConfigurationException e) {
             return configurationError("etcd-aws: configuration error: " + e.getMessage());
         } catch (Exception | Error e) {
@@ -91,7 +72,33 @@ public final class Main {
         }
     }
 
-    private ExitCode play(SandboxOptions options) throws Exception {
+    private ExitCode run(Invocation invocation) throws Exception {
+        if (invocation.has(Option.HELP)) {
+            results.print(CommandLineParser.help(invocation.command()));
+            return ExitCode.DONE;
+        }
+        if (invocation.has(Option.VERSION)) {
+            results.println("etcd-aws " + Version.read());
+            return ExitCode.DONE;
+        }
+        return switch (invocation.command()) {
+            case RUN, PLAN -> reconcile(invocation);
+            case SETUP -> throw new Misuse("setup only exists where a package has installed etcd-aws");
+            case DOCTOR -> inSession(invocation, session -> new DoctorRunner(session).run());
+            case SNAPSHOT ->
+                throw new Misuse("snapshot needs a command: save, list, verify, prune or restore", Command.SNAPSHOT);
+            case SAVE -> inSession(invocation, SnapshotRunner::save);
+            case LIST -> inSession(invocation, SnapshotRunner::list);
+            case VERIFY -> inSession(invocation, SnapshotRunner::verify);
+            case PRUNE -> inSession(invocation, SnapshotRunner::prune);
+            case RESTORE -> inSession(invocation, session -> new RestoreRunner(session).run());
+            case DEFRAG -> inSession(invocation, MaintenanceRunner::defragment);
+            case RESTART_ETCD -> inSession(invocation, MaintenanceRunner::restartEtcd);
+            case SANDBOX -> runSandbox(CommandLineParser.sandboxOptions(invocation));
+        };
+    }
+
+    private ExitCode runSandbox(SandboxOptions options) throws Exception {
         return switch (Sandbox.run(options, results, errors)) {
             case DONE -> ExitCode.DONE;
             case MISUSE -> ExitCode.CONFIGURATION;
@@ -99,19 +106,13 @@ public final class Main {
         };
     }
 
-    /** A command that does its work and exits. */
-    @FunctionalInterface
-    private interface Command {
-        ExitCode run(Settings settings) throws Exception;
-    }
-
     /** Only warnings are logged, because the results are on standard output. */
-    private ExitCode run(Invocation invocation, Command command) throws Exception {
+    private ExitCode inSession(Invocation invocation, Task task) throws Exception {
         TrustOnDemand.install(environment);
         Settings settings = Settings.load(invocation, environment);
         Logging.apply(Logging.quiet(settings.log()));
-        try {
-            return command.run(settings);
+        try (Session session = new Session(invocation, settings, results)) {
+            return task.run(session);
         } catch (CommandFailed e) {
             return failed(e.exitCode(), e);
         } catch (CredentialsException e) {
@@ -130,13 +131,16 @@ public final class Main {
         return code;
     }
 
-    private ExitCode run(Invocation invocation) throws Exception {
+    private ExitCode reconcile(Invocation invocation) throws Exception {
+        if (invocation.mode() == Mode.PERIODIC && invocation.has(Option.TIMEOUT)) {
+            throw new Misuse("--timeout requires --once or plan");
+        }
         TrustOnDemand.install(environment);
         Settings settings = Settings.load(invocation, environment);
         Logging.apply(settings.log());
         log().debug("the settings are read");
         settings.warnings().forEach(warning -> log().warn("{}", warning));
-        if (invocation.mode() == Mode.PERIODIC && !invocation.dryRun()) {
+        if (invocation.mode() == Mode.PERIODIC) {
             return runner.run(invocation, settings);
         }
         Duration limit = settings.reconcile().timeout().plus(GRACE);

@@ -13,13 +13,13 @@ import io.etcdaws.membership.MaintenanceStep.RestartEtcd;
 import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.RollingRestart;
 import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -27,62 +27,45 @@ import java.util.function.Function;
 
 /** Runs the commands that take members out of service for a moment. */
 final class MaintenanceRunner {
-    enum Task {
-        /** Defragments the databases of all voters, each once. A member that was busy is up to date again within seconds. */
-        DEFRAG(Duration.ofSeconds(15)),
-        /** Restarts etcd on this node. All other nodes may be restarted first, and a large database takes its time to open. */
-        RESTART_ETCD(Duration.ofMinutes(10));
+    /** A member that was busy is up to date again within seconds. */
+    private static final Duration DEFRAG_TIMEOUT = Duration.ofSeconds(15);
 
-        private final Duration patience;
-
-        Task(Duration patience) {
-            this.patience = patience;
-        }
-    }
+    /** All other nodes may be restarted first, and a large database takes its time to open. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int PAUSE_MILLIS = 1_000;
 
-    private final Settings settings;
-    private final GroupObserver observer;
+    private final Session session;
     private final Defragmenter defragmenter;
-    private final PrintStream results;
     private final Set<MemberId> done = new HashSet<>();
-    private final Duration patience;
+    private final boolean dryRun;
+    private final Duration timeout;
     private long waitingSince = System.nanoTime();
 
-    private MaintenanceRunner(Settings settings, GroupObserver observer, PrintStream results, Duration patience)
-            throws CredentialsException {
-        this.settings = settings;
-        this.observer = observer;
-        this.defragmenter = observer.defragmenter();
-        this.results = results;
-        this.patience = patience;
+    private MaintenanceRunner(Session session, Duration defaultTimeout) throws CredentialsException {
+        this.session = session;
+        this.defragmenter = new Defragmenter(session.client(), session::endpoint);
+        this.dryRun = session.invocation.has(Option.DRY_RUN);
+        this.timeout = session.invocation.value(Option.TIMEOUT, Duration.class).orElse(defaultTimeout);
     }
 
-    /**
-     * Runs a command.
-     *
-     * @param invocation with {@code --dry-run} only the first step is shown; that fails if the command would have to wait
-     */
-    static ExitCode run(Task task, Invocation invocation, Settings settings, PrintStream results)
-            throws InterruptedException, IOException, CommandFailed, CredentialsException {
-        Duration patience =
-                invocation.dryRun() ? Duration.ZERO : invocation.timeout().orElse(task.patience);
-        try (GroupObserver observer = new GroupObserver(settings)) {
-            MaintenanceRunner runner = new MaintenanceRunner(settings, observer, results, patience);
-            if (invocation.dryRun()) {
-                results.println("would " + runner.await(runner.planOf(task)).step());
-            } else if (task == Task.DEFRAG) {
-                runner.defragment();
-            } else {
-                runner.restartEtcd();
-            }
-            return ExitCode.DONE;
-        }
+    /** Defragments the databases of all voters, each once. */
+    static ExitCode defragment(Session session) throws Exception {
+        MaintenanceRunner runner = new MaintenanceRunner(session, DEFRAG_TIMEOUT);
+        return runner.dryRun ? runner.showFirstStep(runner::nextDefragmentation) : runner.defragmentAll();
     }
 
-    private Function<Observation, MaintenanceStep> planOf(Task task) {
-        return task == Task.DEFRAG ? this::nextDefragmentation : RollingRestart::next;
+    /** Restarts etcd on this node. */
+    static ExitCode restartEtcd(Session session) throws Exception {
+        MaintenanceRunner runner = new MaintenanceRunner(session, RESTART_TIMEOUT);
+        return runner.dryRun ? runner.showFirstStep(RollingRestart::next) : runner.restartWhenSafe();
+    }
+
+    /** Fails if the command would have to wait. */
+    private ExitCode showFirstStep(Function<Observation, MaintenanceStep> plan)
+            throws CommandFailed, InterruptedException {
+        session.results.println("would " + await(plan).step());
+        return ExitCode.DONE;
     }
 
     /** A step, and what it was decided on. */
@@ -103,27 +86,22 @@ final class MaintenanceRunner {
     }
 
     private PlannedStep look(Function<Observation, MaintenanceStep> plan) throws CommandFailed {
-        Observation seen = observer.look();
+        Observation seen = session.look();
         return new PlannedStep(plan.apply(seen), seen);
     }
 
     private void pause(String reason) throws CommandFailed, InterruptedException {
-        if (System.nanoTime() - waitingSince >= patience.toNanos()) {
+        if (dryRun || System.nanoTime() - waitingSince >= timeout.toNanos()) {
             throw new CommandFailed(ExitCode.REFUSED, reason);
         }
         Thread.sleep(PAUSE_MILLIS);
     }
 
-    private void take(PlannedStep planned) {
-        results.println(planned.step().toString());
-        defragmenter.take(planned.step(), planned.seen());
-    }
-
-    private void defragment() throws CommandFailed, InterruptedException {
+    private ExitCode defragmentAll() throws CommandFailed, InterruptedException {
         MaintenanceStep step;
         do {
             Observation seen = await(this::nextDefragmentation).seen();
-            step = defragmenter.takeNext(seen, this::nextDefragmentation, taking -> results.println(taking.toString()));
+            step = defragmenter.takeNext(seen, this::nextDefragmentation, session.results::println);
             if (step instanceof Defragment defragment) {
                 done.add(defragment.member().id());
             }
@@ -133,7 +111,8 @@ final class MaintenanceRunner {
                 waitingSince = System.nanoTime();
             }
         } while (!(step instanceof Nothing));
-        results.println("done");
+        session.results.println("done");
+        return ExitCode.DONE;
     }
 
     private MaintenanceStep nextDefragmentation(Observation seen) {
@@ -143,13 +122,13 @@ final class MaintenanceRunner {
         return endsAlarm ? new EndAlarm() : step;
     }
 
-    private void restartEtcd() throws CommandFailed, InterruptedException, CredentialsException, IOException {
+    private ExitCode restartWhenSafe() throws CommandFailed, InterruptedException, CredentialsException, IOException {
         boolean restarted = false;
         while (!restarted) {
-            PlannedStep planned = await(RollingRestart::next);
-            try (MembershipLock lock = observer.lock(
-                    planned.seen(),
-                    "a restart of etcd on " + planned.seen().self().id())) {
+            Node self = await(RollingRestart::next).seen().self();
+            String holder = "a restart of etcd on " + self.id();
+            try (MembershipLock lock =
+                    MembershipLock.tryOnce(session.client(), session.endpoint(self.address()), holder)) {
                 if (lock.otherHolder().isPresent()) {
                     pause("the members are locked by " + lock.otherHolder().get());
                 } else {
@@ -159,27 +138,29 @@ final class MaintenanceRunner {
                 pause(String.valueOf(e.getMessage()));
             }
         }
-        results.println("done");
+        session.results.println("done");
+        return ExitCode.DONE;
     }
 
     /** Returns whether etcd was restarted. Meanwhile no other node restarts its own, or changes the members. */
     private boolean restartUnder(MembershipLock lock) throws CommandFailed, InterruptedException, IOException {
         PlannedStep planned = look(RollingRestart::next);
         if (planned.step() instanceof TransferLeadership) {
-            take(planned);
+            session.results.println(planned.step());
+            defragmenter.take(planned.step(), planned.seen());
             planned = look(RollingRestart::next);
         }
         if (!(planned.step() instanceof RestartEtcd)) {
             pause("the cluster changed meanwhile");
             return false;
         }
-        results.println(planned.step().toString()); // This may block, for example if somebody has stopped the terminal.
+        session.results.println(planned.step()); // This may block, for example if somebody has stopped the terminal.
         if (lock.mayExpireSoon()) {
             pause("the membership lock may expire before this step starts");
             return false;
         }
         endEtcd();
-        results.println("waiting until etcd is healthy again");
+        session.results.println("waiting until etcd is healthy again");
         while (!isBack()) {
             pause("etcd on this node is not healthy yet after its restart; see journalctl -u etcd");
         }
@@ -189,7 +170,7 @@ final class MaintenanceRunner {
     /** If AWS does not answer for a moment, nothing is known yet. */
     private boolean isBack() {
         try {
-            return RollingRestart.isOver(observer.look());
+            return RollingRestart.isOver(session.look());
         } catch (CommandFailed e) {
             return false;
         }
@@ -197,11 +178,12 @@ final class MaintenanceRunner {
 
     /** Its service manager starts it again. */
     private void endEtcd() throws CommandFailed, IOException {
-        EtcdData data = settings.dataDirectory().data();
+        EtcdData data = session.settings.dataDirectory().data();
         if (!data.isInUse() || !data.endEtcd()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
-                    "cannot stop the etcd that uses " + settings.dataDirectory().path()
+                    "cannot stop the etcd that uses "
+                            + session.settings.dataDirectory().path()
                             + ": run this as root or as the user of etcd, in the same PID namespace as etcd");
         }
     }

@@ -1,6 +1,5 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.management.ManagementServer;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -19,12 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +40,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Stop as soon as no change is under way. */
     record Stop() implements Command {}
 
-    private record Look() implements Command {}
+    private record Look(Path file) implements Command {}
 
     private record Seen(Optional<String> content) implements Command {}
 
@@ -54,8 +50,6 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     private record RunEnded() implements Command {}
 
-    private record CannotListen(Throwable failure) implements Command {}
-
     /**
      * The collaborators.
      *
@@ -63,61 +57,41 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
      * @param load throws {@link ConfigurationException}
      * @param run creates the reconciler
      * @param problem receives the problem of an invalid configuration; empty when it is valid again
-     * @param management the management endpoint, if there is one
      */
     record Parts(
             Optional<Path> file,
             Supplier<Settings> load,
             BiFunction<Settings, CompletableFuture<Outcome>, Behavior<Reconciler.Command>> run,
             Consumer<Optional<String>> problem,
-            Optional<CompletionStage<ManagementServer>> management) {}
+            Executor blocking) {}
 
     private final Parts parts;
-    private final Executor blocking;
     private final CompletableFuture<Outcome> result;
     private Settings settings;
-    private Optional<String> inForce = Optional.empty();
-    private Optional<String> seen = Optional.empty();
+    private Optional<String> inForce;
+    private Optional<String> seen;
     private boolean stopping;
-    private boolean loading;
-    private boolean reloadAsked;
+    private CompletionStage<?> loading = CompletableFuture.completedFuture(null);
     private CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private ActorRef<Reconciler.Command> run;
 
     private PeriodicMode(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            Parts parts,
-            Settings settings,
-            CompletableFuture<Outcome> result) {
+            ActorContext<Command> context, Parts parts, Settings settings, CompletableFuture<Outcome> result) {
         super(context);
         this.parts = parts;
         this.settings = settings;
         this.result = result;
-        this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        this.run = start(context, settings);
-        if (parts.file().isPresent()) {
-            inForce = read(parts.file().get());
-            seen = inForce;
-            timers.startTimerWithFixedDelay(new Look(), LOOK_EVERY);
-        }
-        ActorRef<Command> self = context.getSelf();
-        parts.management()
-                .ifPresent(starting -> starting.whenComplete((server, failure) -> {
-                    if (failure != null) {
-                        self.tell(new CannotListen(failure));
-                    }
-                }));
+        this.run = startReconciler();
+        this.inForce = parts.file().flatMap(PeriodicMode::read);
+        this.seen = inForce;
     }
 
-    /**
-     * Starts periodic mode.
-     *
-     * @param result completed when the run has ended
-     */
+    /** The result is completed when periodic mode has ended. */
     static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<Outcome> result) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new PeriodicMode(context, timers, parts, settings, result)));
+        return Behaviors.withTimers(timers -> {
+            parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Look(file), LOOK_EVERY));
+            return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
+        });
     }
 
     @Override
@@ -127,27 +101,22 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 .onMessage(Seen.class, this::onSeen)
                 .onMessage(Reload.class, this::onReload)
                 .onMessage(Loaded.class, this::onLoaded)
-                .onMessage(Refused.class, this::onRefused)
+                .onMessage(Refused.class, refused -> refuse(refused.message()))
                 .onMessage(Stop.class, this::onStop)
                 .onMessage(RunEnded.class, this::onRunEnded)
-                .onMessage(CannotListen.class, this::onCannotListen)
                 .build();
     }
 
-    private ActorRef<Reconciler.Command> start(ActorContext<Command> context, Settings with) {
+    private ActorRef<Reconciler.Command> startReconciler() {
         outcome = new CompletableFuture<>();
-        ActorRef<Reconciler.Command> started =
-                context.spawnAnonymous(parts.run().apply(with, outcome));
-        context.watchWith(started, new RunEnded());
+        var started = getContext().spawnAnonymous(parts.run().apply(settings, outcome));
+        getContext().watchWith(started, new RunEnded());
         return started;
     }
 
     private Behavior<Command> onLook(Look look) {
-        Path file = parts.file().orElseThrow();
-        getContext()
-                .pipeToSelf(
-                        CompletableFuture.supplyAsync(() -> read(file), blocking),
-                        (content, failure) -> new Seen(failure == null ? content : Optional.empty()));
+        var reading = CompletableFuture.supplyAsync(() -> read(look.file()), parts.blocking());
+        getContext().pipeToSelf(reading, (content, failure) -> new Seen(failure == null ? content : Optional.empty()));
         return this;
     }
 
@@ -162,26 +131,20 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     /** Waits until the file no longer changes, because it may be half written. */
     private Behavior<Command> onSeen(Seen look) {
-        boolean rests = look.content().equals(seen);
+        boolean unchanged = look.content().equals(seen);
         seen = look.content();
-        if (rests && !seen.equals(inForce)) {
+        if (unchanged && !seen.equals(inForce)) {
             inForce = seen;
             return onReload(new Reload());
         }
         return this;
     }
 
-    /** One at a time, and once more if another reload was requested meanwhile. */
+    /** One after the other, so that the last one wins. */
     private Behavior<Command> onReload(Reload reload) {
-        if (loading) {
-            reloadAsked = true;
-            return this;
-        }
-        loading = true;
-        getContext()
-                .pipeToSelf(
-                        CompletableFuture.supplyAsync(this::load, blocking),
-                        (loaded, failure) -> failure == null ? loaded : new Refused(String.valueOf(failure)));
+        loading = loading.thenApplyAsync(previous -> load(), parts.blocking())
+                .exceptionally(failure -> new Refused(String.valueOf(failure)))
+                .thenAccept(getContext().getSelf()::tell);
         return this;
     }
 
@@ -193,31 +156,10 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         }
     }
 
-    private Behavior<Command> onCannotListen(CannotListen cannot) {
-        Throwable cause = cannot.failure() instanceof CompletionException
-                        && cannot.failure().getCause() != null
-                ? cannot.failure().getCause()
-                : cannot.failure();
-        result.complete(new Outcome(
-                ExitCode.CONFIGURATION, String.valueOf(cause.getMessage()), Optional.empty(), Optional.empty()));
-        return Behaviors.stopped();
-    }
-
-    private Behavior<Command> onRefused(Refused refused) {
-        refuse(refused.message());
-        return loadingOver();
-    }
-
-    private Behavior<Command> loadingOver() {
-        loading = false;
-        boolean again = reloadAsked;
-        reloadAsked = false;
-        return again ? onReload(new Reload()) : this;
-    }
-
-    private void refuse(String why) {
+    private Behavior<Command> refuse(String why) {
         log.error("the new configuration is invalid, so the old one is still used: {}", why);
         parts.problem().accept(Optional.of(why));
+        return this;
     }
 
     /** Empty if the new settings need no restart. */
@@ -236,7 +178,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     private Behavior<Command> onLoaded(Loaded loaded) {
         needsRestart(loaded.settings()).ifPresentOrElse(this::refuse, () -> putIntoForce(loaded.settings()));
-        return loadingOver();
+        return this;
     }
 
     private void putIntoForce(Settings loaded) {
@@ -265,7 +207,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         outcome.completeExceptionally(new IllegalStateException("the reconciler stopped unexpectedly"));
         boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
         if (!stopping && asTold) {
-            run = start(getContext(), settings);
+            run = startReconciler();
             return this;
         }
         endAs(outcome);

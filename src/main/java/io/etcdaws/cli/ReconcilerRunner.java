@@ -1,6 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.membership.Describe;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
@@ -10,6 +11,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import sun.misc.Signal;
 
 /** Runs a reconciler or {@link PeriodicMode} in its own actor system. */
-final class ReconcilerRunner implements Runner {
+record ReconcilerRunner(Map<String, String> environment, PrintStream results) implements Main.Runner {
     private static final Logger log = LoggerFactory.getLogger(ReconcilerRunner.class);
 
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
@@ -29,22 +31,12 @@ final class ReconcilerRunner implements Runner {
 
     private static final Duration TIME_TO_STOP_BY_SIGNAL = Duration.ofMillis(1500);
 
-    private final Map<String, String> environment;
-    private final PrintStream results;
-
-    ReconcilerRunner(Map<String, String> environment, PrintStream results) {
-        this.environment = Map.copyOf(environment);
-        this.results = results;
-    }
-
     @Override
     public ExitCode run(Invocation invocation, Settings settings) throws Exception {
         CompletableFuture<Outcome> result = new CompletableFuture<>();
         Outcome outcome;
-        Mode mode = invocation.dryRun() ? Mode.PLAN : invocation.mode();
-        if (mode != Mode.PERIODIC) {
-            Assembly.Listeners nobody = Assembly.Listeners.of(RoundListener.NONE);
-            Assembly assembly = new Assembly(settings, mode, SystemMonotonicClock.start(), nobody);
+        if (invocation.mode() != Mode.PERIODIC) {
+            Assembly assembly = Assembly.of(settings, RoundListener.NONE);
             outcome = run(settings.start(assembly.reconciler(result)), new Reconciler.Finish(), false, result);
         } else {
             ActorSystem<PeriodicMode.Command> system =
@@ -66,24 +58,17 @@ final class ReconcilerRunner implements Runner {
         system.getWhenTerminated()
                 .whenComplete((done, failure) -> result.completeExceptionally(
                         new IllegalStateException("the actor system stopped unexpectedly")));
-        Thread hook = new Thread(
-                () -> {
-                    endBySignal(system, stop, result);
-                    if (untilSignal) {
-                        // Java would exit with 143, which service managers treat as a failure.
-                        Runtime.getRuntime().halt(ExitCode.DONE.code());
-                    }
-                },
-                "end-by-signal");
+        Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result), "end-by-signal");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             return result.get();
         } catch (ExecutionException e) {
-            throw Settings.explain(e).<Exception>map(problem -> problem).orElse(e);
+            Settings.throwIfPekkoIsMisconfigured(e);
+            throw e;
         } finally {
             removeHook(hook);
             system.terminate();
-            boolean stopped = ended(system, TIME_TO_STOP);
+            boolean stopped = completesWithin(TIME_TO_STOP, system.getWhenTerminated());
             log.debug("the actor system has stopped: {}", stopped);
             if (!stopped) {
                 log.warn("stopping with open connections after {}", Describe.duration(TIME_TO_STOP));
@@ -99,25 +84,26 @@ final class ReconcilerRunner implements Runner {
         }
     }
 
-    private static <C> void endBySignal(ActorSystem<C> system, C stop, CompletableFuture<Outcome> result) {
+    private static <C> void endBySignal(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<Outcome> result) {
         log.info("stopping after a signal");
         system.tell(stop);
-        try {
-            result.handle((outcome, failure) -> true).get(TIME_TO_FINISH.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
+        if (!completesWithin(TIME_TO_FINISH, result)) {
             log.warn(
                     "stopping before the current change has finished, after {}; the next run checks its result",
                     Describe.duration(TIME_TO_FINISH));
-        } catch (ExecutionException | InterruptedException e) {
-            log.debug("interrupted while waiting for the run to finish", e);
         }
         system.terminate();
-        ended(system, TIME_TO_STOP_BY_SIGNAL);
+        completesWithin(TIME_TO_STOP_BY_SIGNAL, system.getWhenTerminated());
+        if (untilSignal) {
+            // Java would exit with 143, which service managers treat as a failure.
+            Runtime.getRuntime().halt(ExitCode.DONE.code());
+        }
     }
 
-    private static boolean ended(ActorSystem<?> system, Duration time) {
+    private static boolean completesWithin(Duration time, CompletionStage<?> stage) {
         try {
-            system.getWhenTerminated().toCompletableFuture().get(time.toMillis(), TimeUnit.MILLISECONDS);
+            stage.toCompletableFuture().get(time.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -135,8 +121,9 @@ final class ReconcilerRunner implements Runner {
             return;
         }
         log.info("{}", outcome.message());
-        if (invocation.dryRun() && outcome.decision().isPresent()) {
-            results.print(PlanReport.of(outcome, settings.peersFile()).as(invocation.output()));
+        if (invocation.mode() == Mode.PLAN && outcome.decision().isPresent()) {
+            Observation seen = outcome.observation().orElseThrow();
+            results.print(new PlanReport(outcome.decision().get(), seen, settings.peersFile()).as(invocation.output()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.cli.CommandLineParser.RestoreSnapshot;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
@@ -12,14 +11,14 @@ import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Restore;
 import io.etcdaws.restore.Site;
-import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,63 +26,50 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Restores a snapshot at the operator's terminal, with AWS, the peers and the store of snapshots. */
-final class RestoreRunner implements Site, AutoCloseable {
+record RestoreRunner(Session session) implements Site {
     private static final Logger log = LoggerFactory.getLogger(RestoreRunner.class);
 
     private static final Duration PROBE = Duration.ofSeconds(2);
 
-    private final GroupObserver observer;
-    private final Settings settings;
-    private final boolean confirmed;
-    private final PrintStream results;
-    private @Nullable SnapshotStore store;
-
-    private RestoreRunner(Settings settings, boolean confirmed, PrintStream results) {
-        this.observer = new GroupObserver(settings);
-        this.settings = settings;
-        this.confirmed = confirmed;
-        this.results = results;
-    }
-
-    static ExitCode run(RestoreSnapshot command, Settings settings, PrintStream results)
-            throws CommandFailed, IOException {
+    ExitCode run() throws CommandFailed, IOException {
+        Settings settings = session.settings;
+        Invocation invocation = session.invocation;
         if (settings.policy().role() == Role.PROXY) {
             throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
         }
-        try (RestoreRunner site = new RestoreRunner(settings, command.confirmed(), results)) {
-            Restore.on(
-                            site,
-                            new Restore.Target(
-                                    settings.peersFile().dataDirectory(),
-                                    settings.dataDirectory().log(),
-                                    settings.peersFile().path(),
-                                    System.getenv().getOrDefault("PATH", ""),
-                                    node -> settings.policy().peerUrl(node.address()),
-                                    settings.policy().clusterToken()),
-                            new Restore.Request(
-                                    command.source(),
-                                    command.until(),
-                                    command.replace(),
-                                    command.invocation().dryRun(),
-                                    settings.reconcile().timeout()))
-                    .run();
-            return ExitCode.DONE;
+        if (settings.dataDirectory().log().isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "etcd.wal-dir is set: a restore works only if etcd keeps its write-ahead log in its data directory");
         }
+        if (!settings.dataDirectory().configured()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
+        }
+        Restore.Target target = new Restore.Target(
+                settings.dataDirectory().path(), settings.peersFile().path(), settings.policy());
+        Restore.Request request = new Restore.Request(
+                invocation.argument().orElse(""),
+                invocation.value(Option.AT, Instant.class),
+                invocation.has(Option.REPLACE),
+                invocation.has(Option.DRY_RUN),
+                settings.reconcile().timeout());
+        new Restore(this, EtcdTool.find(), target, request).run();
+        return ExitCode.DONE;
     }
 
     /** Also delays the termination of this instance if it waits at a hook. Periodic mode cannot, while a command decides about etcd. */
     @Override
     public Observation look() throws CommandFailed {
-        Observation seen = observer.look();
+        Observation seen = session.look();
         if (seen.waitsAt(Transition.TERMINATING)) {
             try {
-                observer.ask(actions -> actions.hold(seen.self(), seen.group().name(), Transition.TERMINATING));
+                session.callAws(
+                        actions -> actions.hold(seen.self(), seen.group().name(), Transition.TERMINATING));
             } catch (CommandFailed e) {
                 log.warn("cannot delay the termination of this instance: {}", e.getMessage());
             }
@@ -92,17 +78,14 @@ final class RestoreRunner implements Site, AutoCloseable {
     }
 
     @Override
-    public void write(ClusterMark mark, Observation seen) throws CommandFailed {
-        observer.ask(actions -> actions.record(seen.self(), seen.group().name(), mark.toString()));
+    public void writeMark(ClusterMark mark, Observation seen) throws CommandFailed {
+        session.callAws(actions -> actions.record(seen.self(), seen.group().name(), mark.toString()));
     }
 
     @Override
-    public PeerState ask(Address address) {
+    public PeerState probe(Address address) {
         try {
-            return observer.client()
-                    .probe(observer.endpoint(address), PROBE)
-                    .toCompletableFuture()
-                    .join();
+            return EtcdException.await(session.client().probe(session.endpoint(address), PROBE));
         } catch (CredentialsException e) {
             log.debug("cannot ask {}", address, e);
             return new PeerState.Silent(String.valueOf(e.getMessage()));
@@ -112,11 +95,8 @@ final class RestoreRunner implements Site, AutoCloseable {
     @Override
     public OptionalLong revision(Address address) {
         try {
-            return observer.client()
-                    .revision(observer.endpoint(address))
-                    .toCompletableFuture()
-                    .join();
-        } catch (CredentialsException | CompletionException e) {
+            return EtcdException.await(session.client().revision(session.endpoint(address)));
+        } catch (CredentialsException | EtcdException e) {
             log.debug("{} does not report its revision", address, e);
             return OptionalLong.empty();
         }
@@ -124,13 +104,7 @@ final class RestoreRunner implements Site, AutoCloseable {
 
     @Override
     public Optional<Snapshots> snapshots(Observation seen) {
-        SnapshotStore opened = store;
-        if (opened == null && settings.snapshots().location().isPresent()) {
-            opened = SnapshotStores.open(settings.snapshots().location().get(), settings, seen, observer.system());
-            store = opened;
-        }
-        return Optional.ofNullable(opened)
-                .map(it -> Snapshots.of(it, seen.group().name()));
+        return session.settings.snapshots().location().map(location -> session.snapshots(location, seen));
     }
 
     @Override
@@ -140,13 +114,11 @@ final class RestoreRunner implements Site, AutoCloseable {
         if (snapshots.isEmpty() && otherwise.isEmpty()) {
             return;
         }
-        try (MemberSnapshot member = observer.snapshot(address)) {
+        try (MemberSnapshot member = session.snapshot(address)) {
             if (snapshots.isPresent()) {
                 Instant now = snapshots.get().now();
-                snapshots
-                        .get()
-                        .save(member, now, now)
-                        .ifPresent(saved -> say("Saved a snapshot of the cluster: " + saved.id()));
+                Optional<Snapshot> saved = snapshots.get().save(member, now, now);
+                saved.ifPresent(it -> say("Saved a snapshot of the cluster: " + it.id()));
             } else {
                 Snapshots.saveFile(member, otherwise.get());
                 say("Saved a snapshot of the cluster: " + otherwise.get());
@@ -158,16 +130,16 @@ final class RestoreRunner implements Site, AutoCloseable {
 
     @Override
     public void say(String line) {
-        results.println(line);
+        session.results.println(line);
     }
 
     @Override
     public boolean confirm(String question) throws CommandFailed {
-        if (confirmed) {
+        if (session.invocation.has(Option.YES)) {
             return true;
         }
-        results.print(question + " [y/N] ");
-        results.flush();
+        session.results.print(question + " [y/N] ");
+        session.results.flush();
         return answer().strip().toLowerCase(Locale.ROOT).matches("y(es)?");
     }
 
@@ -183,13 +155,5 @@ final class RestoreRunner implements Site, AutoCloseable {
         throw new CommandFailed(
                 ExitCode.CONFIGURATION,
                 "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed");
-    }
-
-    @Override
-    public void close() {
-        if (store != null) {
-            store.close();
-        }
-        observer.close();
     }
 }

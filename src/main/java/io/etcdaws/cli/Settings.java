@@ -16,10 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * All settings, checked. {@code application.conf} explains them.
@@ -64,20 +64,7 @@ public record Settings(
      */
     public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
 
-    public record LogPart(Level level, Format format) {
-        public enum Level {
-            ERROR,
-            WARN,
-            INFO,
-            DEBUG,
-            TRACE
-        }
-
-        public enum Format {
-            TEXT,
-            JSON
-        }
-    }
+    record LogPart(Level level, OutputFormat format) {}
 
     public Settings {
         warnings = List.copyOf(warnings);
@@ -88,16 +75,13 @@ public record Settings(
         try {
             return ActorSystem.create(guardian, "etcd-aws", libraries);
         } catch (Exception e) {
-            Optional<ConfigurationException> problem = explain(e);
-            if (problem.isPresent()) {
-                throw problem.get();
-            }
+            throwIfPekkoIsMisconfigured(e);
             throw e;
         }
     }
 
     /** Explains a failure if the section {@code pekko} caused it. Pekko reads much of it late. */
-    static Optional<ConfigurationException> explain(Throwable failure) {
+    static void throwIfPekkoIsMisconfigured(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConfigException
                     || cause instanceof org.apache.pekko.ConfigurationException
@@ -105,11 +89,9 @@ public record Settings(
                     || cause instanceof ClassNotFoundException) {
                 String reason =
                         cause instanceof ClassNotFoundException ? cause.toString() : String.valueOf(cause.getMessage());
-                return Optional.of(
-                        new ConfigurationException("the section pekko in the file of --config is invalid: " + reason));
+                throw new ConfigurationException("the section pekko in the file of --config is invalid: " + reason);
             }
         }
-        return Optional.empty();
     }
 
     /**
@@ -117,16 +99,7 @@ public record Settings(
      *
      * @throws ConfigurationException if anything is invalid
      */
-    public static Settings load(Invocation invocation, Map<String, String> environment) {
-        List<GivenValue> options = invocation
-                .timeout()
-                .map(timeout -> List.of(new GivenValue("once.timeout", timeout.toString(), "option --timeout")))
-                .orElse(List.of());
-        SettingsReader reader = SettingsSources.create().read(invocation.config(), environment, options);
-        return new SettingsLoader(reader).load(invocation);
-    }
-
-    static Set<String> keys() {
-        return SettingsSources.create().keys();
+    static Settings load(Invocation invocation, Map<String, String> environment) {
+        return new SettingsLoader(new SettingsSources().read(invocation, environment)).load(invocation);
     }
 }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.event.Level;
 
 /** Builds the settings and checks them against each other. */
 record SettingsLoader(SettingsReader reader) {
@@ -58,9 +59,7 @@ record SettingsLoader(SettingsReader reader) {
                 reconcile,
                 snapshots(),
                 reader.listenAddress("management.address"),
-                new LogPart(
-                        reader.choice("log.level", LogPart.Level.class),
-                        reader.choice("log.format", LogPart.Format.class)),
+                new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", OutputFormat.class)),
                 reader.libraries(),
                 warnings(etcd, policy, reconcile.timeout()));
     }
@@ -79,7 +78,7 @@ record SettingsLoader(SettingsReader reader) {
     }
 
     private Policy policy(EtcdSettings etcd, Invocation invocation) {
-        boolean proxy = reader.optionalText("proxy.group").isPresent();
+        boolean proxy = reader.isSet("proxy.group");
         return new Policy(
                 proxy ? Policy.Role.PROXY : Policy.Role.MEMBER,
                 reader.choice("membership.join-as", Policy.JoinAs.class),
@@ -90,7 +89,7 @@ record SettingsLoader(SettingsReader reader) {
                 etcd.peerPort(),
                 invocation.givenUp(),
                 reader.text("etcd.cluster-token"),
-                invocation.mode() == Mode.PERIODIC ? Optional.of(periodic()) : Optional.empty());
+                invocation.usesPeriodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
     /** A reused answer must not confirm itself. */
@@ -172,8 +171,8 @@ record SettingsLoader(SettingsReader reader) {
     }
 
     private void requireBoth(String one, String other) {
-        boolean hasOne = reader.optionalText(one).isPresent();
-        if (hasOne != reader.optionalText(other).isPresent()) {
+        boolean hasOne = reader.isSet(one);
+        if (hasOne != reader.isSet(other)) {
             String set = hasOne ? one : other;
             String missing = hasOne ? other : one;
             throw new ConfigurationException(reader.describeKey(set) + ", but " + SettingsSources.ROOT + "." + missing
@@ -184,7 +183,7 @@ record SettingsLoader(SettingsReader reader) {
     /** Certificates without TLS are probably a mistake. */
     private void requireTlsWhereItIsSetUp(EtcdSettings etcd) {
         for (String key : List.of("etcd.tls.ca-file", "etcd.tls.cert-file")) {
-            if (!etcd.usesTls() && reader.optionalText(key).isPresent()) {
+            if (!etcd.usesTls() && reader.isSet(key)) {
                 throw new ConfigurationException(reader.describeKey(key) + ", but TLS is off. Set"
                         + " etcd-aws.etcd.client-scheme or etcd-aws.etcd.peer-scheme to https (ETCD_CLIENT_SCHEME,"
                         + " ETCD_PEER_SCHEME), or remove it");
@@ -206,8 +205,7 @@ record SettingsLoader(SettingsReader reader) {
     }
 
     private AwsSettings aws() {
-        if (reader.optionalText("group.name").isPresent()
-                && reader.optionalText("proxy.group").isPresent()) {
+        if (reader.isSet("group.name") && reader.isSet("proxy.group")) {
             throw new ConfigurationException(reader.describeKey("group.name") + ", and "
                     + reader.describeKey("proxy.group") + ". Set the first for a member, or the second for a proxy");
         }

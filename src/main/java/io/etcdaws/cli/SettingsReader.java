@@ -7,41 +7,32 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and checks single values. */
-final class SettingsReader {
+/**
+ * Reads and checks single values.
+ *
+ * @param given the values that were set
+ * @param merged the same with defaults
+ */
+record SettingsReader(Config given, Config merged) {
     private static final int HIGHEST_PORT = 65535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+\\]|[^:\\[\\]\\s]+):(\\d{1,5})");
-
-    private final Config given;
-    private final Config merged;
-
-    /**
-     * Creates a reader.
-     *
-     * @param given the values that were set
-     * @param merged the same with defaults
-     */
-    SettingsReader(Config given, Config merged) {
-        this.given = given;
-        this.merged = merged;
-    }
 
     Config libraries() {
         return merged.withoutPath(SettingsSources.ROOT);
     }
 
     boolean isGiven(String key) {
-        return given.hasPath(full(key)) && optionalText(key).isPresent();
+        return given.hasPath(full(key)) && isSet(key);
     }
 
     String text(String key) {
@@ -49,31 +40,32 @@ final class SettingsReader {
     }
 
     Optional<String> optionalText(String key) {
-        String value = String.valueOf(merged.getValue(full(key)).unwrapped()).strip();
-        return value.isEmpty() ? Optional.empty() : Optional.of(value);
+        return isSet(key) ? Optional.of(value(key)) : Optional.empty();
+    }
+
+    boolean isSet(String key) {
+        return !value(key).isEmpty();
+    }
+
+    private String value(String key) {
+        return String.valueOf(merged.getValue(full(key)).unwrapped()).strip();
     }
 
     Optional<List<String>> words(String key) {
-        return optionalText(key)
-                .map(text -> require(
-                        key,
-                        parse(text, ShellWords::split)
-                                .filter(words -> !words.get(0).isEmpty()),
-                        "a program and its arguments, with every quote closed"));
+        String allowed = "a program and its arguments, with every quote closed";
+        return optional(key, ShellWords::split, words -> !words.get(0).isEmpty(), allowed);
     }
 
     int port(String key) {
-        return require(key, number(key, 1, HIGHEST_PORT), "a port from 1 to 65535");
+        return number(key, HIGHEST_PORT, "a port from 1 to 65535");
     }
 
     int count(String key, int highest) {
-        return require(key, number(key, 1, highest), "a whole number from 1 to " + highest);
+        return number(key, highest, "a whole number from 1 to " + highest);
     }
 
-    private Optional<Integer> number(String key, int lowest, int highest) {
-        return optionalText(key)
-                .flatMap(text -> parse(text, Integer::valueOf))
-                .filter(value -> value >= lowest && value <= highest);
+    private int number(String key, int highest, String allowed) {
+        return require(key, optional(key, Integer::valueOf, it -> it >= 1 && it <= highest, allowed), allowed);
     }
 
     Duration duration(String key) {
@@ -81,29 +73,22 @@ final class SettingsReader {
     }
 
     boolean flag(String key) {
-        return require(
-                key,
-                optionalText(key)
-                        .flatMap(text -> Optional.ofNullable(
-                                switch (text.toLowerCase(Locale.ROOT)) {
-                                    case "true", "yes", "on", "1" -> Boolean.TRUE;
-                                    case "false", "no", "off", "0" -> Boolean.FALSE;
-                                    default -> null;
-                                })),
-                "true or false");
+        return switch (value(key).toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> true;
+            case "false", "no", "off", "0" -> false;
+            default -> throw invalid(key, "true or false");
+        };
     }
 
     <E extends Enum<E>> E choice(String key, Class<E> type) {
-        E[] values = type.getEnumConstants();
-        String allowed =
-                "one of " + Arrays.stream(values).map(SettingsReader::spelling).collect(Collectors.joining(", "));
-        return require(
-                key,
-                optionalText(key)
-                        .flatMap(text -> Arrays.stream(values)
-                                .filter(value -> spelling(value).equalsIgnoreCase(text))
-                                .findFirst()),
-                allowed);
+        Stream<String> allowed = Stream.of(type.getEnumConstants()).map(SettingsReader::spelling);
+        return require(key, constant(type, value(key)), "one of " + String.join(", ", allowed.toList()));
+    }
+
+    static <E extends Enum<E>> Optional<E> constant(Class<E> type, String text) {
+        return Stream.of(type.getEnumConstants())
+                .filter(value -> spelling(value).equalsIgnoreCase(text))
+                .findFirst();
     }
 
     static String spelling(Enum<?> value) {
@@ -111,31 +96,21 @@ final class SettingsReader {
     }
 
     Path path(String key) {
-        return require(key, optionalText(key).flatMap(text -> parse(text, Path::of)), "a path")
-                .toAbsolutePath();
+        return require(key, optionalPath(key), "a path");
     }
 
     Optional<Path> optionalPath(String key) {
-        return optionalText(key).map(text -> path(key));
+        return optional(key, text -> Path.of(text).toAbsolutePath(), path -> true, "a path");
     }
 
     Optional<Path> readableFile(String key) {
-        if (optionalText(key).isEmpty()) {
-            return Optional.empty();
-        }
-        Path file = path(key);
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw invalid(key, "a readable file");
-        }
-        return Optional.of(file);
+        return optional(
+                key, text -> path(key), it -> Files.isRegularFile(it) && Files.isReadable(it), "a readable file");
     }
 
     Optional<URI> httpUrl(String key) {
-        return optionalText(key)
-                .map(text -> require(
-                        key,
-                        parse(text, URI::create).filter(SettingsReader::isHttp),
-                        "a URL such as http://169.254.169.254, with a port from 1 to 65535 if any"));
+        String allowed = "a URL such as http://169.254.169.254, with a port from 1 to 65535 if any";
+        return optional(key, URI::create, SettingsReader::isHttp, allowed);
     }
 
     private static boolean isHttp(URI url) {
@@ -169,7 +144,7 @@ final class SettingsReader {
 
     /** The key, its value and its origin, for messages. */
     String describeKey(String key) {
-        return full(key) + " is '" + optionalText(key).orElse("") + "' ("
+        return full(key) + " is '" + value(key) + "' ("
                 + describe(merged.getValue(full(key)).origin()) + ")";
     }
 
@@ -177,11 +152,13 @@ final class SettingsReader {
         return value.orElseThrow(() -> invalid(key, allowed));
     }
 
-    private static <T> Optional<T> parse(String text, Function<String, T> parser) {
+    /** Empty if the key is not set. */
+    private <T> Optional<T> optional(String key, Function<String, T> parser, Predicate<T> valid, String allowed) {
         try {
-            return Optional.of(parser.apply(text));
+            Optional<T> value = optionalText(key).map(parser);
+            return value.map(it -> require(key, value.filter(valid), allowed));
         } catch (IllegalArgumentException e) {
-            return Optional.empty();
+            throw invalid(key, allowed);
         }
     }
 

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,18 +33,11 @@ final class SettingsSources {
     /** The same with {@link #ROOT}. */
     private final Set<String> paths = new TreeSet<>();
 
-    private SettingsSources(Config defaults) {
-        this.defaults = defaults;
+    SettingsSources() {
+        defaults = ConfigFactory.parseResources(SettingsSources.class.getClassLoader(), "application.conf")
+                .resolve();
         defaults.getConfig(ROOT).entrySet().forEach(entry -> keys.add(entry.getKey()));
         keys.forEach(key -> paths.add(ROOT + "." + key));
-    }
-
-    static SettingsSources create() {
-        ConfigParseOptions options = ConfigParseOptions.defaults()
-                .setClassLoader(SettingsSources.class.getClassLoader())
-                .setAllowMissing(false);
-        return new SettingsSources(
-                ConfigFactory.parseResources("application.conf", options).resolve());
     }
 
     Set<String> keys() {
@@ -55,9 +49,11 @@ final class SettingsSources {
      *
      * @throws ConfigurationException for an unreadable file or an unknown key
      */
-    SettingsReader read(Optional<Path> file, Map<String, String> environment, List<GivenValue> options) {
+    SettingsReader read(Invocation invocation, Map<String, String> environment) {
         List<GivenValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
-        values.addAll(options);
+        Optional<Duration> timeout = invocation.value(Option.TIMEOUT, Duration.class);
+        timeout.ifPresent(it -> values.add(new GivenValue("once.timeout", it.toString(), "option --timeout")));
+        Optional<Path> file = invocation.value(Option.CONFIG, Path.class);
         Config given = file.map(this::readFile).orElseGet(ConfigFactory::empty);
         for (GivenValue value : values) {
             given = ConfigValueFactory.fromAnyRef(value.value(), value.origin())

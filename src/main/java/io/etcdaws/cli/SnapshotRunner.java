@@ -1,7 +1,5 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.cli.CommandLineParser.ManageSnapshots;
-import io.etcdaws.cli.Invocation.OutputFormat;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.membership.Observation;
@@ -9,12 +7,11 @@ import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.membership.Upgrade;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Snapshot;
-import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -24,56 +21,50 @@ import java.util.Optional;
 
 /** Runs the commands that save, list, verify and delete snapshots. */
 final class SnapshotRunner {
-    enum Task {
-        SAVE,
-        LIST,
-        VERIFY,
-        PRUNE
+    private SnapshotRunner() {}
+
+    static ExitCode save(Session session) throws IOException, CommandFailed, CredentialsException {
+        Optional<String> target = session.invocation.argument();
+        if (session.invocation.has(Option.IF_UPGRADING) && !Upgrade.mayBeUnderWay(session.look())) {
+            session.results.println("no snapshot is needed: no other member has an older etcd");
+        } else if (target.isPresent() && SnapshotStores.location(target.get()).isEmpty()) {
+            saveFile(Path.of(target.get()), session);
+        } else {
+            saveInStore(location(session), session);
+        }
+        return ExitCode.DONE;
     }
 
-    private final Settings settings;
-    private final PrintStream results;
-
-    SnapshotRunner(Settings settings, PrintStream results) {
-        this.settings = settings;
-        this.results = results;
+    static ExitCode list(Session session) throws IOException, CommandFailed {
+        Snapshots snapshots = session.snapshots(location(session), session.look());
+        boolean json = session.invocation.output() == OutputFormat.JSON;
+        for (SnapshotId id : snapshots.list()) {
+            snapshots.find(id).ifPresent(it -> session.results.println(json ? it.toJson() : line(it)));
+        }
+        return ExitCode.DONE;
     }
 
-    ExitCode run(ManageSnapshots command) throws IOException, CommandFailed, CredentialsException, Drill.Skipped {
-        try (GroupObserver observer = new GroupObserver(settings)) {
-            run(command, observer);
-            return ExitCode.DONE;
-        }
+    static ExitCode verify(Session session) throws IOException, CommandFailed, CredentialsException, Drill.Skipped {
+        URI location = location(session);
+        Observation seen = session.look();
+        Snapshots snapshots = session.snapshots(location, seen);
+        Snapshot snapshot = find(snapshots, session.invocation.argument());
+        Drill drill = new LocalDrill(session.client(), session::endpoint);
+        session.results.println(snapshots.drill(snapshot, drill, seen));
+        return ExitCode.DONE;
     }
 
-    private void run(ManageSnapshots command, GroupObserver observer)
-            throws IOException, CommandFailed, CredentialsException, Drill.Skipped {
-        if (command.ifUpgrading() && !Upgrade.mayBeUnderWay(observer.look())) {
-            results.println("no snapshot is needed: no other member has an older etcd");
-            return;
-        }
-        Optional<String> target = command.target();
-        Optional<URI> elsewhere = target.flatMap(SnapshotStores::location);
-        if (command.task() == Task.SAVE && target.isPresent() && elsewhere.isEmpty()) {
-            saveFile(Path.of(target.get()), observer);
-            return;
-        }
-        URI location = elsewhere
-                .or(() -> settings.snapshots().location())
-                .orElseThrow(() -> new CommandFailed(
-                        ExitCode.CONFIGURATION,
-                        "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to "
-                                + SnapshotStores.LOCATIONS));
-        Observation seen = observer.look();
-        try (SnapshotStore store = SnapshotStores.open(location, settings, seen, observer.system())) {
-            Snapshots snapshots = Snapshots.of(store, seen.group().name());
-            switch (command.task()) {
-                case SAVE -> save(snapshots, observer, seen);
-                case LIST -> list(snapshots, command.invocation().output());
-                case VERIFY -> results.println(snapshots.drill(find(snapshots, target), observer.drill(), seen));
-                case PRUNE -> snapshots.prune(snapshots.now(), id -> results.println("deleted " + id));
-            }
-        }
+    static ExitCode prune(Session session) throws IOException, CommandFailed {
+        Snapshots snapshots = session.snapshots(location(session), session.look());
+        snapshots.prune(snapshots.now(), id -> session.results.println("deleted " + id));
+        return ExitCode.DONE;
+    }
+
+    private static URI location(Session session) throws CommandFailed {
+        Optional<URI> named = session.invocation.argument().flatMap(SnapshotStores::location);
+        String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
+        return named.or(session.settings.snapshots()::location)
+                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotStores.LOCATIONS));
     }
 
     /** The snapshot of that name, or the newest. */
@@ -88,10 +79,10 @@ final class SnapshotRunner {
                         .orElse("there is no snapshot yet; save one with etcd-aws snapshot save")));
     }
 
-    private void saveFile(Path file, GroupObserver observer) throws IOException, CommandFailed, CredentialsException {
-        try (MemberSnapshot member = observer.snapshot(observer.look().self().address())) {
+    private static void saveFile(Path file, Session session) throws IOException, CommandFailed, CredentialsException {
+        try (MemberSnapshot member = session.snapshot(session.look().self().address())) {
             Snapshots.saveFile(member, file);
-            results.println("saved " + file + ": revision " + member.revision());
+            session.results.println("saved " + file + ": revision " + member.revision());
         } catch (AccessDeniedException e) {
             throw new IOException(
                     "cannot write " + file.toAbsolutePath() + ": the user " + System.getProperty("user.name")
@@ -100,29 +91,20 @@ final class SnapshotRunner {
         }
     }
 
-    private void save(Snapshots snapshots, GroupObserver observer, Observation seen)
-            throws IOException, CredentialsException {
-        try (MemberSnapshot member = observer.snapshot(seen.self().address())) {
+    private static void saveInStore(URI location, Session session)
+            throws IOException, CommandFailed, CredentialsException {
+        Observation seen = session.look();
+        Snapshots snapshots = session.snapshots(location, seen);
+        try (MemberSnapshot member = session.snapshot(seen.self().address())) {
             Instant now = snapshots.now();
             Optional<Snapshot> saved = snapshots.save(member, now, now);
-            results.println(
+            session.results.println(
                     saved.map(it -> "saved " + line(it)).orElse("another node has saved a snapshot in this second"));
         }
     }
 
-    private void list(Snapshots snapshots, OutputFormat format) throws IOException {
-        for (SnapshotId id : snapshots.list()) {
-            Optional<Snapshot> snapshot = snapshots.find(id);
-            snapshot.ifPresent(it -> results.println(format == OutputFormat.JSON ? it.toJson() : line(it)));
-        }
-    }
-
     private static String line(Snapshot snapshot) {
-        return snapshot.id() + "  revision " + snapshot.revision() + ", " + megabytes(snapshot.size()) + ", etcd "
-                + snapshot.etcdVersion();
-    }
-
-    private static String megabytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+        String size = String.format(Locale.ROOT, "%.1f MB", snapshot.size() / 1e6);
+        return snapshot.id() + "  revision " + snapshot.revision() + ", " + size + ", etcd " + snapshot.etcdVersion();
     }
 }

@@ -10,15 +10,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.KeyValuePair;
 
 /** Logs time, level and message. Debug messages and libraries also show their logger. */
 final class TextLayout extends LayoutBase<ILoggingEvent> {
     private final DateTimeFormatter time;
-
-    TextLayout() {
-        this(ZoneId.systemDefault());
-    }
 
     TextLayout(ZoneId zone) {
         time = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(zone);
@@ -35,12 +30,6 @@ final class TextLayout extends LayoutBase<ILoggingEvent> {
             line.append(event.getLoggerName()).append(": ");
         }
         appendVisibly(line, event.getFormattedMessage());
-        if (event.getKeyValuePairs() != null) {
-            for (KeyValuePair pair : event.getKeyValuePairs()) {
-                line.append(' ').append(pair.key).append('=');
-                appendVisibly(line, String.valueOf(pair.value));
-            }
-        }
         line.append('\n');
         @Nullable IThrowableProxy thrown = event.getThrowableProxy();
         return thrown == null

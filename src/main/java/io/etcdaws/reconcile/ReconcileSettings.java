@@ -31,17 +31,4 @@ public record ReconcileSettings(
         /** Act until stopped. */
         PERIODIC
     }
-
-    public ReconcileSettings withMode(Mode other) {
-        return new ReconcileSettings(
-                other,
-                timeout,
-                interval,
-                lookUpMaxAge,
-                pollDelay,
-                pollDelayMax,
-                refusalDelay,
-                refusalDelayMax,
-                refusals);
-    }
 }

@@ -9,34 +9,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or {@code etcdctl} before etcd 3.5. */
-record EtcdTool(Path program) {
+public record EtcdTool(Path program) {
     /** Enough that no client has ever seen a revision of the restored cluster. */
     private static final String REVISIONS_AHEAD = "1000000000";
 
     /** The identity of a restored member. The token is that of its cluster. */
     record NewMember(String name, String peerUrl, String token) {}
 
-    /** Looks for the tool in these directories, separated as in {@code PATH}, and where releases are installed. */
-    static EtcdTool find(String path) throws CommandFailed {
-        return Stream.of("etcdutl", "etcdctl")
-                .flatMap(name -> programs(path, name))
-                .findFirst()
-                .map(EtcdTool::new)
-                .orElseThrow(
-                        () -> new CommandFailed(
-                                ExitCode.CONFIGURATION,
-                                "neither etcdutl nor etcdctl is on the PATH or in /usr/local/bin; install them from etcd's release"));
+    public static EtcdTool find() throws CommandFailed {
+        Optional<Path> program = findProgram("etcdutl").or(() -> findProgram("etcdctl"));
+        return new EtcdTool(program.orElseThrow(() -> new CommandFailed(
+                ExitCode.CONFIGURATION,
+                "neither etcdutl nor etcdctl is on the PATH or in /usr/local/bin; install them from etcd's release")));
     }
 
-    /** The programs of that name in these directories, and where releases are installed. */
-    static Stream<Path> programs(String path, String name) {
-        return Stream.concat(Stream.of(path.split(":")), Stream.of("/usr/local/bin", "/usr/bin"))
+    /** Looks on the {@code PATH}, and where releases are installed. */
+    static Optional<Path> findProgram(String name) {
+        String path = System.getenv().getOrDefault("PATH", "") + ":/usr/local/bin:/usr/bin";
+        return Stream.of(path.split(":"))
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable);
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 
     /** The revision of a snapshot's data. */
@@ -92,13 +90,8 @@ record EtcdTool(Path program) {
         command.addAll(arguments);
         Process process = process(command).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        try {
-            if (process.waitFor() == 0) {
-                return said;
-            }
-        } catch (InterruptedException e) {
-            process.destroy();
-            Thread.currentThread().interrupt();
+        if (process.onExit().join().exitValue() == 0) {
+            return said;
         }
         throw new IOException(program + " failed: " + said.substring(said.lastIndexOf('\n') + 1));
     }

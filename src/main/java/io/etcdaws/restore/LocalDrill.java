@@ -28,11 +28,11 @@ import java.util.function.Function;
  * this node's member. Leaves nothing behind.
  *
  * @param endpoint where the member at an address is asked
- * @param path where etcd and its tools are, as in {@code PATH}
- * @param scratch a directory on a disk that has space for two copies of the database
  */
-public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint, String path, Path scratch)
-        implements Drill {
+public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint) implements Drill {
+    /** On a disk, unlike {@code /tmp}, which may be in memory. */
+    private static final Path SCRATCH = Path.of("/var/tmp");
+
     private static final Duration TIME_TO_START = Duration.ofMinutes(5);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
@@ -43,7 +43,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
         Instant start = Instant.now();
         // Asked first: the cluster may delete this part of its history at any time.
         Optional<KeysHash> expected = hashOf(endpoint.apply(seen.self().address()), snapshot.revision());
-        Path directory = Files.createTempDirectory(scratch, "etcd-aws-drill-");
+        Path directory = Files.createTempDirectory(SCRATCH, "etcd-aws-drill-");
         try {
             Path file = directory.resolve("snapshot.db");
             try (InputStream data = snapshots.open(snapshot)) {
@@ -68,9 +68,9 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
     }
 
     private void requireSpace(long size) throws IOException, Skipped {
-        long disk = Files.getFileStore(scratch).getUsableSpace();
+        long disk = Files.getFileStore(SCRATCH).getUsableSpace();
         if (disk < 2 * size + SPARE_BYTES) {
-            throw new Skipped(scratch + " has only " + megabytes(disk) + " of free space, and "
+            throw new Skipped(SCRATCH + " has only " + megabytes(disk) + " of free space, and "
                     + megabytes(2 * size + SPARE_BYTES) + " are needed");
         }
         long memory = availableMemory();
@@ -113,7 +113,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
 
     private EtcdTool tool() throws Skipped {
         try {
-            return EtcdTool.find(path);
+            return EtcdTool.find();
         } catch (CommandFailed e) {
             throw new Skipped(String.valueOf(e.getMessage()));
         }
@@ -126,8 +126,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
     }
 
     private Process start(Endpoint etcd, Path data, Path log) throws IOException, Skipped {
-        Path program = EtcdTool.programs(path, "etcd")
-                .findFirst()
+        Path program = EtcdTool.findProgram("etcd")
                 .orElseThrow(() -> new Skipped("etcd is neither on the PATH nor in /usr/local/bin"));
         return EtcdTool.process(List.of(
                         program.toString(),

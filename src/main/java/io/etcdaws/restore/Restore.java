@@ -9,14 +9,13 @@ import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Restoring;
 import io.etcdaws.membership.Restoring.Cancelled;
 import io.etcdaws.membership.Restoring.MayStart;
 import io.etcdaws.membership.Restoring.MustWait;
 import io.etcdaws.membership.Restoring.Overtaken;
 import io.etcdaws.membership.Restoring.Unmarked;
-import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -49,12 +48,12 @@ import java.util.stream.Collectors;
  */
 public final class Restore {
     /** After this time the group's mark was not late, but was overwritten by another node. */
-    private static final Duration MARKED = Duration.ofSeconds(5);
+    private static final Duration TIME_TO_SEE_MARK = Duration.ofSeconds(5);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** After this time etcd's unit does not seem to start it. */
-    private static final Duration START = Duration.ofSeconds(20);
+    private static final Duration TIME_TO_START = Duration.ofSeconds(20);
 
     /**
      * The operator's request.
@@ -72,21 +71,8 @@ public final class Restore {
         }
     }
 
-    /**
-     * Where the restored data goes.
-     *
-     * @param dataDirectory etcd's data directory; empty if it is not configured
-     * @param log where etcd keeps its write-ahead log, if not in that directory
-     * @param path where programs are looked for
-     * @param token the configured part of a new cluster's token
-     */
-    public record Target(
-            Optional<Path> dataDirectory,
-            Optional<Path> log,
-            Path peersFile,
-            String path,
-            Function<Node, PeerUrl> peerUrl,
-            String token) {}
+    /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
+    public record Target(Path dataDirectory, Path peersFile, Policy policy) {}
 
     private final Site site;
     private final Sources sources;
@@ -94,36 +80,21 @@ public final class Restore {
     private final StartLock lock;
     private final Request request;
 
-    private Restore(Site site, Sources sources, RestoredData data, StartLock lock, Request request) {
+    public Restore(Site site, EtcdTool tool, Target target, Request request) {
         this.site = site;
-        this.sources = sources;
-        this.data = data;
-        this.lock = lock;
-        this.request = request;
-    }
-
-    public static Restore on(Site site, Target target, Request request) throws CommandFailed {
-        if (target.log().isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.CONFIGURATION,
-                    "etcd.wal-dir is set: a restore works only if etcd keeps its write-ahead log in its data directory");
-        }
-        Path directory = target.dataDirectory()
-                .orElseThrow(() -> new CommandFailed(
-                        ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory"));
-        EtcdTool tool = EtcdTool.find(target.path());
-        RestoredData data = new RestoredData(
-                directory, new EtcdData(directory, true, Optional.empty()), tool, target.peerUrl(), target.token());
+        this.data = new RestoredData(target.dataDirectory(), tool, target.policy());
+        this.sources = new Sources(site, tool, data, request);
         // Keeps other runs of this program from deciding how etcd starts.
-        StartLock lock = new StartLock(target.peersFile());
-        return new Restore(site, new Sources(site, tool, data, request), data, lock, request);
+        this.lock = new StartLock(target.peersFile());
+        this.request = request;
     }
 
     /** Restores the data, or finishes a restore that was interrupted. */
     public void run() throws CommandFailed, IOException {
         data.requireOwner();
         Observation seen = site.look();
-        Optional<ClusterId> placed = ownCluster(seen).filter(id -> isPlaced(id, seen));
+        Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
+        Optional<ClusterId> placed = own.filter(id -> isPlaced(id, seen));
         Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.mayResume(id, seen));
         try {
             boolean underWay = placed.isPresent() || prepared.isPresent();
@@ -154,10 +125,6 @@ public final class Restore {
         }
     }
 
-    private static Optional<ClusterId> ownCluster(Observation seen) {
-        return seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-    }
-
     /** Whether an interrupted run has put that data in place. Another node may have completed the group's mark since. */
     private boolean isPlaced(ClusterId own, Observation seen) {
         boolean marked =
@@ -182,7 +149,7 @@ public final class Restore {
     }
 
     /** The group as it is now, if a restore may begin in it. */
-    private Observation permitted() throws CommandFailed {
+    private Observation requireMayBegin() throws CommandFailed {
         Observation seen = site.look();
         refuse(Restoring.mayBegin(seen, request.replace()));
         return seen;
@@ -190,7 +157,7 @@ public final class Restore {
 
     private Optional<Refuse> oldMembersOutside(Source source, Observation seen) {
         Map<Address, PeerState> answers =
-                source.members().stream().distinct().collect(Collectors.toMap(Function.identity(), site::ask));
+                source.members().stream().distinct().collect(Collectors.toMap(Function.identity(), site::probe));
         return source.version().cluster().flatMap(old -> Restoring.mayReplace(old, answers, seen));
     }
 
@@ -203,10 +170,10 @@ public final class Restore {
     }
 
     private void restore(Source source) throws CommandFailed, IOException {
-        Observation seen = request.replace() ? permitted() : awaitLoss();
+        Observation seen = request.replace() ? requireMayBegin() : awaitLoss();
         Optional<ClusterMark> present = Restoring.presentMark(seen);
         if (present.isPresent()) {
-            site.write(present.get(), seen);
+            site.writeMark(present.get(), seen);
         }
         sources.fetch(source, seen);
         ClusterId restored = prepare(source, seen.self());
@@ -215,12 +182,12 @@ public final class Restore {
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailed {
-        Instant since = permitted().now();
+        Instant since = requireMayBegin().now();
         site.say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
-        Observation seen = permitted();
+        Observation seen = requireMayBegin();
         while (!Restoring.isLost(since, seen)) {
             pause(Instant.MAX, "");
-            seen = permitted();
+            seen = requireMayBegin();
         }
         return seen;
     }
@@ -266,8 +233,8 @@ public final class Restore {
 
     /** Marks the group. While the data was prepared, another restore may have begun. */
     private void claim(ClusterId restored) throws CommandFailed {
-        Observation seen = permitted();
-        site.write(Restoring.mark(restored, seen, request.replace()), seen);
+        Observation seen = requireMayBegin();
+        site.writeMark(Restoring.mark(restored, seen, request.replace()), seen);
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
@@ -281,7 +248,7 @@ public final class Restore {
     }
 
     private void takeLock() throws CommandFailed {
-        Instant deadline = Instant.now().plus(request.timeout());
+        Instant deadline = site.now().plus(request.timeout());
         while (!lock.tryTake()) {
             pause(
                     deadline,
@@ -291,8 +258,8 @@ public final class Restore {
 
     /** Waits until no other node can start the old cluster any more. */
     private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Instant deadline = Instant.now().plus(request.timeout());
-        Instant marked = Instant.now();
+        Instant deadline = site.now().plus(request.timeout());
+        Instant marked = site.now();
         String told = "";
         Observation seen = site.look();
         Restoring.Start start = Restoring.mayStart(restored, seen);
@@ -305,17 +272,17 @@ public final class Restore {
             }
             if (start instanceof Cancelled cancelled) {
                 if (!request.replace()) {
-                    site.write(cancelled.mark(), seen);
+                    site.writeMark(cancelled.mark(), seen);
                     cancel(self);
                 }
                 claim(restored); // an earlier run had no permission to replace it
             }
-            if (start instanceof Unmarked && Instant.now().isAfter(marked.plus(MARKED))) {
+            if (start instanceof Unmarked && site.now().isAfter(marked.plus(TIME_TO_SEE_MARK))) {
                 if (!request.replace()) {
                     cancel(self); // another node has done so
                 }
                 claim(restored);
-                marked = Instant.now();
+                marked = site.now();
             }
             String open = start instanceof MustWait wait
                     ? "these nodes to set their data aside: " + String.join(", ", wait.instances())
@@ -345,18 +312,18 @@ public final class Restore {
     }
 
     private void finish(ClusterId restored) throws CommandFailed, IOException {
-        Instant began = Instant.now();
+        Instant began = site.now();
         boolean reminded = false;
         Observation seen = site.look();
         while (!serves(restored, seen)) {
-            if (!reminded && Duration.between(began, Instant.now()).compareTo(START) > 0) {
+            if (!reminded && site.now().isAfter(began.plus(TIME_TO_START))) {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
             pause(began.plus(request.timeout()), "etcd does not serve the restored data; see its log");
             seen = site.look();
         }
-        site.write(Restoring.mark(restored, seen, false).served(restored), seen);
+        site.writeMark(Restoring.mark(restored, seen, false).served(restored), seen);
         saveFirst(seen);
         site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.
@@ -378,12 +345,12 @@ public final class Restore {
                 && here.healthy();
     }
 
-    private static void pause(Instant deadline, String why) throws CommandFailed {
-        if (Instant.now().isAfter(deadline)) {
+    private void pause(Instant deadline, String why) throws CommandFailed {
+        if (site.now().isAfter(deadline)) {
             throw new CommandFailed(ExitCode.TIMED_OUT, why);
         }
         try {
-            Thread.sleep(PAUSE.toMillis());
+            site.sleep(PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailed(ExitCode.TIMED_OUT, "interrupted; run the command again to finish");

@@ -4,7 +4,7 @@ import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.membership.Policy;
 import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -20,7 +20,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** etcd's data on this node while a snapshot is restored: the new data is made beside the old, so that only renames are left. */
@@ -39,16 +38,14 @@ final class RestoredData {
     private final Path directory;
     private final EtcdData etcdData;
     private final EtcdTool tool;
-    private final Function<Node, PeerUrl> peerUrl;
-    private final String token;
+    private final Policy policy;
     private Optional<Path> kept = Optional.empty();
 
-    RestoredData(Path directory, EtcdData etcdData, EtcdTool tool, Function<Node, PeerUrl> peerUrl, String token) {
+    RestoredData(Path directory, EtcdTool tool, Policy policy) {
         this.directory = directory;
-        this.etcdData = etcdData;
+        this.etcdData = new EtcdData(directory, true, Optional.empty());
         this.tool = tool;
-        this.peerUrl = peerUrl;
-        this.token = token;
+        this.policy = policy;
     }
 
     /** Creates the directory if necessary, as etcd does. Fails if this user's files would not be etcd's. */
@@ -140,12 +137,10 @@ final class RestoredData {
         Path target = workFile("data");
         delete(target);
         // Old members would take a cluster with the same token for theirs.
-        String fresh = token + "-" + Long.toHexString(Instant.now().toEpochMilli());
-        tool.restore(
-                file,
-                checked,
-                target,
-                new EtcdTool.NewMember(self.id().value(), peerUrl.apply(self).text(), fresh));
+        String token =
+                policy.clusterToken() + "-" + Long.toHexString(Instant.now().toEpochMilli());
+        String peerUrl = policy.peerUrl(self.address()).text();
+        tool.restore(file, checked, target, new EtcdTool.NewMember(self.id().value(), peerUrl, token));
         return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }
 

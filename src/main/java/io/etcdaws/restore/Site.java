@@ -8,6 +8,8 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -16,9 +18,9 @@ public interface Site {
     /** Observes the group, its peers and this node as they are now. */
     Observation look() throws CommandFailed;
 
-    void write(ClusterMark mark, Observation observation) throws CommandFailed;
+    void writeMark(ClusterMark mark, Observation observation) throws CommandFailed;
 
-    PeerState ask(Address address);
+    PeerState probe(Address address);
 
     /** The revision of the data that the member at an address holds; empty if it does not report one. */
     OptionalLong revision(Address address);
@@ -37,4 +39,12 @@ public interface Site {
     void say(String line);
 
     boolean confirm(String question) throws CommandFailed;
+
+    default Instant now() {
+        return Instant.now();
+    }
+
+    default void sleep(Duration time) throws InterruptedException {
+        Thread.sleep(time.toMillis());
+    }
 }

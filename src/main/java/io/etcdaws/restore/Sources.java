@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.DataVersion;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -140,19 +142,15 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
         Optional<Snapshots> snapshots = site.snapshots(seen);
         Optional<Snapshot> found =
                 snapshots.isEmpty() ? Optional.empty() : snapshots.get().find(id);
-        return found.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Source(
-                        id.toString(),
-                        data.fetchedFile(),
-                        Kind.STORED,
-                        new DataVersion(
-                                Optional.of(id.cluster()),
-                                found.get().revision(),
-                                found.get().takenAt()),
-                        found.get().members().stream()
-                                .map(member -> PeerUrl.parse(member.peerUrl()).host())
-                                .toList()));
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Snapshot snapshot = found.get();
+        DataVersion version = new DataVersion(Optional.of(id.cluster()), snapshot.revision(), snapshot.takenAt());
+        List<Address> members = snapshot.members().stream()
+                .map(member -> PeerUrl.parse(member.peerUrl()).host())
+                .toList();
+        return Optional.of(new Source(id.toString(), data.fetchedFile(), Kind.STORED, version, members));
     }
 
     private Source file(String name, Path file) throws CommandFailed, IOException {
@@ -163,15 +161,8 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                     "user " + user + " cannot read " + file
                             + ". If the file exists, run: etcd-aws snapshot restore --yes - <" + file);
         }
-        return new Source(
-                name,
-                file,
-                file.endsWith(RestoredData.DATABASE) ? Kind.DATABASE : Kind.SNAPSHOT,
-                new DataVersion(
-                        Optional.empty(),
-                        revisionOf(file),
-                        Files.getLastModifiedTime(file).toInstant()),
-                List.of());
+        Kind kind = file.endsWith(RestoredData.DATABASE) ? Kind.DATABASE : Kind.SNAPSHOT;
+        return onDisk(name, file, kind, Optional.empty(), revisionOf(file));
     }
 
     private long revisionOf(Path file) throws CommandFailed {
@@ -214,17 +205,15 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                     ExitCode.REFUSED,
                     "etcd runs on this node, but does not report its revision. Stop it, and run this again: systemctl stop etcd");
         }
+        Kind kind = seen.dataDirectory().holdsData() ? Kind.OWN_DATABASE : Kind.DATABASE;
+        Source own = onDisk("this node's own data", latest, kind, data.clusterOf(latest), revision.getAsLong());
         // An etcd that has never served leaves a database without a revision.
-        return revision.getAsLong() == 0
-                ? Optional.empty()
-                : Optional.of(new Source(
-                        "this node's own data",
-                        latest,
-                        seen.dataDirectory().holdsData() ? Kind.OWN_DATABASE : Kind.DATABASE,
-                        new DataVersion(
-                                data.clusterOf(latest),
-                                revision.getAsLong(),
-                                Files.getLastModifiedTime(latest).toInstant()),
-                        List.of()));
+        return revision.getAsLong() == 0 ? Optional.empty() : Optional.of(own);
+    }
+
+    private static Source onDisk(String name, Path file, Kind kind, Optional<ClusterId> cluster, long revision)
+            throws IOException {
+        Instant written = Files.getLastModifiedTime(file).toInstant();
+        return new Source(name, file, kind, new DataVersion(cluster, revision, written), List.of());
     }
 }

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.event.KeyValuePair;
 
 final class LoggingTest {
     private static final Instant TIME = Instant.parse("2026-01-02T03:04:05.678Z");
@@ -34,38 +34,26 @@ final class LoggingTest {
     @Test
     void isFoundByLogback() {
         assertTrue(StreamSupport.stream(ServiceLoader.load(Configurator.class).spliterator(), false)
-                .anyMatch(LogbackConfigurator.class::isInstance));
+                .anyMatch(Logging.class::isInstance));
     }
 
     @ParameterizedTest
-    @CsvSource({"ERROR, ERROR", "WARN, WARN", "INFO, WARN", "DEBUG, INFO", "TRACE, DEBUG"})
-    void logsLessForLibraries(LogPart.Level level, String ofLibraries) {
-        Logging.configure(context, new LogPart(level, LogPart.Format.TEXT));
+    @CsvSource({"ERROR, ERROR, ERROR", "WARN, WARN, WARN", "INFO, WARN, WARN", "DEBUG, INFO, INFO", "TRACE, DEBUG, INFO"
+    })
+    void logsLessForLibrariesAndNeverTheSecretsOfTheSdk(org.slf4j.event.Level own, String libraries, String secrets) {
+        Logging.configure(context, new LogPart(own, OutputFormat.TEXT));
 
-        assertEquals(
-                Level.toLevel(level.name()),
-                context.getLogger("io.etcdaws.cli.Main").getEffectiveLevel());
-        assertEquals(
-                Level.toLevel(ofLibraries),
-                context.getLogger("org.apache.pekko.actor").getEffectiveLevel());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"ERROR, ERROR", "INFO, WARN", "DEBUG, INFO", "TRACE, INFO"})
-    void neverLogsTheSecretsOfTheSdk(LogPart.Level level, String ofSecrets) {
-        Logging.configure(context, new LogPart(level, LogPart.Format.TEXT));
-
+        assertEquals(own.name(), levelOf("io.etcdaws.cli.Main"));
+        assertEquals(libraries, levelOf("org.apache.pekko.actor"));
         for (String logger : List.of("auth.signer.Aws4Signer", "http.auth.aws.internal.signer.X", "request")) {
-            assertEquals(
-                    Level.toLevel(ofSecrets),
-                    context.getLogger("software.amazon.awssdk." + logger).getEffectiveLevel());
+            assertEquals(secrets, levelOf("software.amazon.awssdk." + logger));
         }
     }
 
     @Test
     void replacesThePreviousConfiguration() {
         Logging.configure(context, Logging.UNTIL_SETTINGS_ARE_READ);
-        Logging.configure(context, new LogPart(LogPart.Level.ERROR, LogPart.Format.JSON));
+        Logging.configure(context, new LogPart(org.slf4j.event.Level.ERROR, OutputFormat.JSON));
 
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         Iterator<Appender<ILoggingEvent>> appenders = root.iteratorForAppenders();
@@ -74,45 +62,35 @@ final class LoggingTest {
         assertEquals(Level.ERROR, root.getLevel());
     }
 
-    @Test
-    void isALineForPeople() {
-        assertEquals(
-                "03:04:05.678 INFO  wrote the peers file\n",
-                text(event("io.etcdaws.cli.Main", Level.INFO, "wrote the peers file")));
-        assertEquals("03:04:05.678 ERROR no\n", text(event("io.etcdaws.cli.Main", Level.ERROR, "no")));
-    }
-
-    @Test
-    void namesTheLoggerOfDetailsAndOfLibraries() {
-        assertEquals(
-                "03:04:05.678 DEBUG io.etcdaws.cli.Main: x\n", text(event("io.etcdaws.cli.Main", Level.DEBUG, "x")));
-        assertEquals("03:04:05.678 WARN  software.amazon: x\n", text(event("software.amazon", Level.WARN, "x")));
+    @ParameterizedTest
+    @CsvSource({
+        "io.etcdaws.cli.Main, INFO, INFO  done",
+        "io.etcdaws.cli.Main, ERROR, ERROR done",
+        "io.etcdaws.cli.Main, DEBUG, DEBUG io.etcdaws.cli.Main: done",
+        "software.amazon, WARN, WARN  software.amazon: done",
+    })
+    void isALineForPeopleThatNamesTheLoggerOfDetailsAndOfLibraries(String logger, String level, String line) {
+        assertEquals("03:04:05.678 " + line + "\n", text(event(logger, Level.toLevel(level), "done", null)));
     }
 
     @Test
     void escapesLineBreaksAndControlCharacters() {
         assertEquals(
                 "03:04:05.678 INFO  peer said: a\n    12:00:00.000 INFO fine \\u001b[31m\\u000d\n",
-                text(event("io.etcdaws.x", Level.INFO, "peer said: a\n12:00:00.000 INFO fine \u001b[31m\r")));
+                text(event("io.etcdaws.x", Level.INFO, "peer said: a\n12:00:00.000 INFO fine \u001b[31m\r", null)));
     }
 
     @Test
-    void addsKeysAndStackTraces() {
-        LoggingEvent event = event("io.etcdaws.x", Level.ERROR, "failed", new IllegalStateException("why"));
-        event.addKeyValuePair(new KeyValuePair("exitCode", 1));
+    void addsStackTraces() {
+        String text = text(event("io.etcdaws.x", Level.ERROR, "failed", new IllegalStateException("why")));
 
-        String text = text(event);
-
-        assertTrue(
-                text.startsWith("03:04:05.678 ERROR failed exitCode=1\njava.lang.IllegalStateException: why\n\tat "),
-                text);
+        assertTrue(text.startsWith("03:04:05.678 ERROR failed\njava.lang.IllegalStateException: why\n\tat "), text);
     }
 
     @Test
     void isAJsonObjectForMachines() {
         LoggingEvent event =
                 event("io.etcdaws.x", Level.WARN, "a \"quoted\"\nmessage", new IllegalStateException("why"));
-        event.addKeyValuePair(new KeyValuePair("round", 3));
         event.setMDCPropertyMap(Map.of("sourceActorSystem", "etcd-aws"));
 
         String line = new JsonLayout().doLayout(event);
@@ -123,10 +101,7 @@ final class LoggingTest {
         assertEquals("WARN", json.get("level").getAsString());
         assertEquals("io.etcdaws.x", json.get("logger").getAsString());
         assertEquals("a \"quoted\"\nmessage", json.get("message").getAsString());
-        assertEquals(3, json.getAsJsonObject("fields").get("round").getAsInt());
-        assertEquals(
-                "etcd-aws",
-                json.getAsJsonObject("fields").get("sourceActorSystem").getAsString());
+        assertEquals(JsonParser.parseString("{sourceActorSystem: etcd-aws}"), json.get("fields"));
         assertTrue(json.get("exception").getAsString().startsWith("java.lang.IllegalStateException: why"));
     }
 
@@ -134,15 +109,12 @@ final class LoggingTest {
         return new TextLayout(ZoneOffset.UTC).doLayout(event);
     }
 
-    private LoggingEvent event(String logger, Level level, String message) {
-        return stamped(new LoggingEvent("", context.getLogger(logger), level, message, null, null));
+    private String levelOf(String logger) {
+        return context.getLogger(logger).getEffectiveLevel().toString();
     }
 
-    private LoggingEvent event(String logger, Level level, String message, Throwable thrown) {
-        return stamped(new LoggingEvent("", context.getLogger(logger), level, message, thrown, null));
-    }
-
-    private static LoggingEvent stamped(LoggingEvent event) {
+    private LoggingEvent event(String logger, Level level, String message, @Nullable Throwable thrown) {
+        LoggingEvent event = new LoggingEvent("", context.getLogger(logger), level, message, thrown, null);
         event.setInstant(TIME);
         return event;
     }

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.Reconciler;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -26,8 +26,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class PeriodicModeTest {
+    private record Started(Settings settings, ActorRef<Reconciler.Command> reconciler) {}
+
     private final ActorTestKit testKit = ActorTestKit.create();
-    private final TestProbe<Duration> started = testKit.createTestProbe();
+    private final TestProbe<Started> started = testKit.createTestProbe();
+    private final Queue<Runnable> loads = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
     @AfterEach
     void shutdown() {
@@ -36,33 +40,20 @@ final class PeriodicModeTest {
 
     @Test
     void theLaterReloadWinsEvenIfTheFirstIsSlow() {
-        CountDownLatch reading = new CountDownLatch(1);
-        AtomicInteger loads = new AtomicInteger();
-        List<Settings> versions = List.of(every(20), every(40));
-        PeriodicMode.Parts parts = new PeriodicMode.Parts(
-                Optional.empty(),
-                () -> {
-                    int load = loads.getAndIncrement();
-                    if (load == 0) {
-                        await(reading);
-                    }
-                    return versions.get(load);
-                },
-                this::run,
-                problem -> {},
-                Optional.empty());
-        ActorRef<PeriodicMode.Command> periodic =
-                testKit.spawn(PeriodicMode.create(parts, every(30), new CompletableFuture<>()));
-        started.expectMessage(Duration.ofSeconds(30));
+        ActorRef<PeriodicMode.Command> periodic = spawn(this::reconciler);
+        Started first = started.receiveMessage();
         periodic.tell(new PeriodicMode.Reload());
         periodic.tell(new PeriodicMode.Reload());
-        started.expectNoMessage(Duration.ofMillis(300));
-        reading.countDown();
-        // The second reload may finish before a reconciler starts with the settings of the first.
-        if (!started.receiveMessage().equals(Duration.ofSeconds(40))) {
-            started.expectMessage(Duration.ofSeconds(40));
+        // Periodic mode handles the end of the reconciler after both reloads.
+        first.reconciler().tell(new Reconciler.Finish());
+        assertEquals(every(30), started.receiveMessage().settings());
+
+        for (int seconds : List.of(20, 40)) {
+            assertEquals(1, loads.size(), "one reload at a time");
+            loads.remove().run();
+            assertEquals(every(seconds), started.receiveMessage().settings());
         }
-        started.expectNoMessage(Duration.ofMillis(300));
+        assertEquals(0, loads.size());
     }
 
     @Test
@@ -79,40 +70,34 @@ final class PeriodicModeTest {
 
     /** The failure of periodic mode after its reconciler runs this action and stops. */
     private Throwable failure(Consumer<CompletableFuture<Outcome>> reconciler) {
-        PeriodicMode.Parts parts = new PeriodicMode.Parts(
-                Optional.empty(),
-                () -> every(30),
-                (settings, outcome) -> Behaviors.setup(context -> {
-                    reconciler.accept(outcome);
-                    return Behaviors.stopped();
-                }),
-                problem -> {},
-                Optional.empty());
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
-        testKit.spawn(PeriodicMode.create(parts, every(30), result));
+        spawn((settings, outcome) -> Behaviors.setup(context -> {
+            reconciler.accept(outcome);
+            return Behaviors.stopped();
+        }));
         return Objects.requireNonNull(assertThrows(ExecutionException.class, () -> result.get(10, TimeUnit.SECONDS))
                 .getCause());
     }
 
-    /** A fake reconciler that reports its interval and stops on request. */
-    private Behavior<Reconciler.Command> run(Settings settings, CompletableFuture<Outcome> outcome) {
-        started.ref().tell(settings.reconcile().interval());
-        return Behaviors.receiveMessage(finish -> {
-            outcome.complete(new Outcome(ExitCode.DONE, "stopped", Optional.empty(), Optional.empty()));
-            return Behaviors.stopped();
+    /** The interval is 30 s at first, 20 s after one reload, and 40 s after another. */
+    private ActorRef<PeriodicMode.Command> spawn(
+            BiFunction<Settings, CompletableFuture<Outcome>, Behavior<Reconciler.Command>> reconciler) {
+        var reloaded = List.of(every(20), every(40)).iterator();
+        var parts = new PeriodicMode.Parts(Optional.empty(), reloaded::next, reconciler, problem -> {}, loads::add);
+        return testKit.spawn(PeriodicMode.create(parts, every(30), result));
+    }
+
+    /** A fake reconciler that reports its start and stops on request. */
+    private Behavior<Reconciler.Command> reconciler(Settings settings, CompletableFuture<Outcome> outcome) {
+        return Behaviors.setup(context -> {
+            started.ref().tell(new Started(settings, context.getSelf()));
+            return Behaviors.receiveMessage(finish -> {
+                outcome.complete(new Outcome(ExitCode.DONE, "stopped", Optional.empty(), Optional.empty()));
+                return Behaviors.stopped();
+            });
         });
     }
 
     private static Settings every(int seconds) {
-        return Settings.load(
-                CommandLineParserTest.invocation(""), Map.of("ETCD_AWS_RECONCILE_INTERVAL", seconds + "s"));
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        return Settings.load(MainTest.invocation(""), Map.of("ETCD_AWS_RECONCILE_INTERVAL", seconds + "s"));
     }
 }

@@ -14,8 +14,6 @@ import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.peersfile.PeersFileFormat;
 import io.etcdaws.peersfile.PeersFileSettings;
-import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +25,10 @@ final class PlanReportTest {
     void reportsWhyAContentCannotBeWritten() {
         PlanReport report = report("a,b");
 
-        String text = report.as(Invocation.OutputFormat.TEXT);
+        String text = report.as(OutputFormat.TEXT);
         assertTrue(text.contains("cannot write the peers file /etc/peers: the member name"), text);
 
-        JsonObject decision = JsonParser.parseString(report.as(Invocation.OutputFormat.JSON))
+        JsonObject decision = JsonParser.parseString(report.as(OutputFormat.JSON))
                 .getAsJsonObject()
                 .getAsJsonObject("decision");
         assertTrue(decision.get("contentProblem").getAsString().startsWith("the member name"), decision.toString());
@@ -39,7 +37,7 @@ final class PlanReportTest {
 
     @Test
     void reportsTheContentThatWouldBeWritten() {
-        String text = report("me").as(Invocation.OutputFormat.TEXT);
+        String text = report("me").as(OutputFormat.TEXT);
 
         assertTrue(text.contains("/etc/peers would contain:\n  ETCD_INITIAL_CLUSTER_STATE=new\n"), text);
     }
@@ -55,8 +53,9 @@ final class PlanReportTest {
                 Samples.observation(Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of());
         Decision decision =
                 new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of()));
-        return PlanReport.of(
-                new Outcome(ExitCode.DONE, "planned", Optional.of(observation), Optional.of(decision)),
+        return new PlanReport(
+                decision,
+                observation,
                 new PeersFileSettings(
                         Path.of("/etc/peers"), PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.empty()));
     }

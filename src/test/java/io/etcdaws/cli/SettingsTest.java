@@ -95,14 +95,13 @@ final class SettingsTest {
         assertEquals(
                 new SnapshotPart(Optional.empty(), Duration.ofMinutes(30), Optional.empty()), settings.snapshots());
         assertEquals(Optional.of(InetSocketAddress.createUnresolved("127.0.0.1", 2378)), settings.managementAddress());
-        assertEquals(new LogPart(LogPart.Level.INFO, LogPart.Format.TEXT), settings.log());
+        assertEquals(new LogPart(org.slf4j.event.Level.INFO, OutputFormat.TEXT), settings.log());
         assertEquals(List.of(), settings.warnings());
     }
 
     @Test
     void thePeriodicModeGivesAnotherNodeThreeTurns() {
-        Settings settings =
-                Settings.load(CommandLineParserTest.invocation(""), Map.of("ETCD_AWS_RECONCILE_INTERVAL", "20s"));
+        Settings settings = Settings.load(MainTest.invocation(""), Map.of("ETCD_AWS_RECONCILE_INTERVAL", "20s"));
 
         assertEquals(
                 Optional.of(new Policy.Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofMinutes(1))),
@@ -127,7 +126,7 @@ final class SettingsTest {
 
     @Test
     void takesEveryKeyFromTheFile() throws IOException {
-        assertEquals(Settings.keys(), everyKeyChanged().keySet());
+        assertEquals(new SettingsSources().keys(), everyKeyChanged().keySet());
 
         assertEveryKeyChanged(load(
                 file(everyKeyChanged().entrySet().stream()
@@ -146,11 +145,10 @@ final class SettingsTest {
 
     @Test
     void hasThePromisedVariablesAndOneOfItsOwnForEachKey() {
-        Set<String> variables = Settings.keys().stream()
-                .map(EnvironmentVariables::nameOf)
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> variables = new SettingsSources()
+                .keys().stream().map(EnvironmentVariables::nameOf).collect(Collectors.toCollection(TreeSet::new));
 
-        assertEquals(Settings.keys().size(), variables.size());
+        assertEquals(new SettingsSources().keys().size(), variables.size());
         Set<String> missing = new TreeSet<>(PROMISED_VARIABLES);
         missing.removeAll(variables);
         assertEquals(Set.of(), missing);
@@ -188,13 +186,12 @@ final class SettingsTest {
     void prefersTheCommandLineToTheEnvironmentToTheFileToTheDefaults() throws IOException {
         Path file = file("etcd-aws { once.timeout = 1m, log.level = warn, group.name = filed }");
         Map<String, String> environment = Map.of("ETCD_AWS_ONCE_TIMEOUT", "2m", "ETCD_AWS_LOG_LEVEL", "error");
-        Invocation invocation =
-                CommandLineParserTest.invocation("--once --timeout 3m --force-new-cluster c1 --config " + file);
+        Invocation invocation = MainTest.invocation("--once --timeout 3m --force-new-cluster c1 --config " + file);
 
         Settings settings = Settings.load(invocation, environment);
 
         assertEquals(Duration.ofMinutes(3), settings.reconcile().timeout());
-        assertEquals(LogPart.Level.ERROR, settings.log().level());
+        assertEquals(org.slf4j.event.Level.ERROR, settings.log().level());
         assertEquals(Optional.of("filed"), settings.aws().groupName());
         assertEquals(Optional.of("c1"), settings.policy().givenUp());
     }
@@ -538,7 +535,7 @@ final class SettingsTest {
                         Optional.of(URI.create("http://127.0.0.1:8333"))),
                 settings.snapshots());
         assertEquals(Optional.empty(), settings.managementAddress());
-        assertEquals(new LogPart(LogPart.Level.DEBUG, LogPart.Format.JSON), settings.log());
+        assertEquals(new LogPart(org.slf4j.event.Level.DEBUG, OutputFormat.JSON), settings.log());
     }
 
     /** The larger parts, with the names of their values. */
@@ -553,11 +550,11 @@ final class SettingsTest {
     }
 
     private static Settings load(Map<String, String> environment) {
-        return Settings.load(CommandLineParserTest.invocation("--once"), environment);
+        return Settings.load(MainTest.invocation("--once"), environment);
     }
 
     private static Settings load(Path file, Map<String, String> environment) {
-        return Settings.load(CommandLineParserTest.invocation("--once --config " + file), environment);
+        return Settings.load(MainTest.invocation("--once --config " + file), environment);
     }
 
     private static String refusal(Map<String, String> environment) {

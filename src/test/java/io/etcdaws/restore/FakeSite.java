@@ -15,6 +15,7 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.Snapshots;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -34,7 +35,7 @@ final class FakeSite implements Site {
     static final String RESTORED = "31c6e9f19e0fb0d9";
 
     /** The process was killed. */
-    static final class BrokenOff extends Error {
+    static final class Killed extends Error {
         private static final long serialVersionUID = 1;
     }
 
@@ -44,6 +45,7 @@ final class FakeSite implements Site {
     private int callsLeft = Integer.MAX_VALUE;
     private boolean complete = true;
     private Instant now = Instant.now();
+    private Instant clock = Instant.EPOCH;
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayMark = true;
@@ -63,7 +65,7 @@ final class FakeSite implements Site {
     }
 
     /** Interrupts the restore once, at this call counted from now. */
-    void breakAt(int call) {
+    void killAt(int call) {
         callsLeft = call;
     }
 
@@ -78,7 +80,7 @@ final class FakeSite implements Site {
     private void count() {
         callsLeft--;
         if (callsLeft == 0) {
-            throw new BrokenOff();
+            throw new Killed();
         }
     }
 
@@ -121,19 +123,19 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public void write(ClusterMark written, Observation observation) throws CommandFailed {
+    public void writeMark(ClusterMark written, Observation observation) throws CommandFailed {
         count();
         if (!mayMark) {
             throw new CommandFailed(ExitCode.AWS, "cannot write the group's mark: not allowed");
         }
         mark = written.toString();
         if (killedAfterMarking && written.restore().isPresent()) {
-            throw new BrokenOff();
+            throw new Killed();
         }
     }
 
     @Override
-    public PeerState ask(Address address) {
+    public PeerState probe(Address address) {
         return new PeerState.NotServing();
     }
 
@@ -161,5 +163,15 @@ final class FakeSite implements Site {
     @Override
     public boolean confirm(String question) {
         return true;
+    }
+
+    @Override
+    public Instant now() {
+        return clock;
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        clock = clock.plus(time);
     }
 }

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.Samples;
+import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Restore.Request;
@@ -39,10 +40,12 @@ class RestoreTest {
             esac
             """;
 
+    /** Odd, so that the last answer of {@link FakeSite} before the timeout lists both nodes. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(21);
+
     @TempDir
     Path directory = Path.of("unset");
 
-    private Duration patience = Duration.ofSeconds(2);
     private boolean replace;
     private Path data = Path.of("unset");
     private Path snapshot = Path.of("unset");
@@ -63,15 +66,9 @@ class RestoreTest {
     }
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
-        Target target = new Target(
-                Optional.of(data),
-                Optional.empty(),
-                directory.resolve("peers"),
-                directory.toString(),
-                node -> PeerUrl.of("http", node.address(), 2380),
-                "token");
-        Restore.on(site, target, new Request(source, Optional.empty(), replace, dryRun, patience))
-                .run();
+        Target target = new Target(data, directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
+        Request request = new Request(source, Optional.empty(), replace, dryRun, TIMEOUT);
+        new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request).run();
     }
 
     private String inPlace() throws IOException {
@@ -135,7 +132,7 @@ class RestoreTest {
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
-        assertEquals(1, Files.readAllLines(directory.resolve("restored")).size(), "the prepared data was used");
+        assertEquals(1, restored(), "the prepared data was used");
     }
 
     @Test
@@ -150,7 +147,7 @@ class RestoreTest {
     @Test
     void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
         site.killedAfterMarking = true;
-        assertThrows(FakeSite.BrokenOff.class, () -> restore(snapshot.toString(), false));
+        assertThrows(FakeSite.Killed.class, () -> restore(snapshot.toString(), false));
         assertEquals("old", inPlace());
 
         site.killedAfterMarking = false;
@@ -164,7 +161,6 @@ class RestoreTest {
     void aCancelledRestorePutsTheDataBack() throws IOException {
         site.othersConfirm = false;
         site.othersCancel = true;
-        patience = Duration.ofSeconds(20);
 
         CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
 
@@ -182,7 +178,7 @@ class RestoreTest {
         replace = true;
         restore(snapshot.toString(), false);
 
-        assertEquals(1, Files.readAllLines(directory.resolve("restored")).size(), "writes since then are kept");
+        assertEquals(1, restored(), "writes since then are kept");
         assertFalse(Files.exists(data.resolve("restoring")));
     }
 
@@ -194,20 +190,20 @@ class RestoreTest {
 
     @Test
     void aRestoreThatIsInterruptedAtAnyStepIsFinishedByTheNext() throws Exception {
-        boolean brokenOff = true;
-        for (int call = 1; brokenOff; call++) {
+        boolean killed = true;
+        for (int call = 1; killed; call++) {
             anOldMemberWhoseClusterHasLostItsQuorum();
             replace = false;
             int before = restored();
-            site.breakAt(call);
+            site.killAt(call);
             try {
                 restore("latest", false);
-                brokenOff = false;
-            } catch (FakeSite.BrokenOff e) {
+                killed = false;
+            } catch (FakeSite.Killed e) {
                 replace = site.mark().startsWith(FakeSite.RESTORED);
                 restore("latest", false);
             }
-            assertEquals("restored", inPlace(), "broken off at call " + call);
+            assertEquals("restored", inPlace(), "killed at call " + call);
             assertTrue(site.mark().startsWith(FakeSite.RESTORED + " replaces "), site.mark());
             if (replace) {
                 assertEquals(1, restored() - before, "writes since then are kept");

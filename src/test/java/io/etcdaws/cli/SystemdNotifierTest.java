@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class ServiceManagerTest {
+final class SystemdNotifierTest {
     private final List<List<String>> told = new ArrayList<>();
     private final Deque<Runnable> work = new ArrayDeque<>();
     private Optional<String> failure = Optional.empty();
 
-    private final ServiceManager manager =
-            new ServiceManager(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), work::add, news -> {
+    private final SystemdNotifier notifier =
+            new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), work::add, news -> {
                 told.add(news);
                 return failure;
             });
@@ -46,22 +46,22 @@ final class ServiceManagerTest {
 
     @Test
     void sendsNotificationsInOrder() {
-        manager.ended(round("one", true));
-        manager.ended(round("two", true));
-        manager.ended(round("three", true));
+        notifier.ended(round("one", true));
+        notifier.ended(round("two", true));
+        notifier.ended(round("three", true));
         assertEquals(1, work.size());
         work();
         assertEquals(List.of(List.of("--ready", "--status=one"), List.of("--status=three")), told);
     }
 
     @Test
-    void sendsNothingWithoutAServiceManager() {
-        new ServiceManager(Map.of(), work::add, news -> Optional.empty()).ended(round("one", true));
+    void sendsNothingWithoutSystemd() {
+        new SystemdNotifier(Map.of(), work::add, news -> Optional.empty()).ended(round("one", true));
         assertEquals(0, work.size());
     }
 
     private void ended(String result, boolean settled) {
-        manager.ended(round(result, settled));
+        notifier.ended(round(result, settled));
         work();
     }
 

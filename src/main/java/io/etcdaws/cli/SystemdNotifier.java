@@ -18,35 +18,31 @@ import org.slf4j.LoggerFactory;
  * Reports readiness and status to systemd through {@code systemd-notify}, so the unit needs {@code NotifyAccess=all}.
  * Does nothing without {@code NOTIFY_SOCKET}.
  */
-final class ServiceManager implements RoundListener {
-    private static final Logger log = LoggerFactory.getLogger(ServiceManager.class);
+final class SystemdNotifier implements RoundListener {
+    private static final Logger log = LoggerFactory.getLogger(SystemdNotifier.class);
 
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
     @FunctionalInterface
-    interface Notifier {
+    interface Sender {
         /** Blocks. Returns the problem, if there is one. */
-        Optional<String> notifySystemd(List<String> news);
+        Optional<String> send(List<String> news);
     }
 
     private final boolean present;
     private final Executor blocking;
-    private final Notifier notifier;
+    private final Sender sender;
     private boolean settled;
     private String status = "";
-    private boolean toldReady;
-    private String toldStatus = "";
-    private boolean telling;
+    private boolean sentReady;
+    private String sentStatus = "";
+    private boolean sending;
     private String problem = "";
 
-    ServiceManager(Map<String, String> environment, Executor blocking) {
-        this(environment, blocking, ServiceManager::run);
-    }
-
-    ServiceManager(Map<String, String> environment, Executor blocking, Notifier notifier) {
+    SystemdNotifier(Map<String, String> environment, Executor blocking, Sender sender) {
         this.present = !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty();
         this.blocking = blocking;
-        this.notifier = notifier;
+        this.sender = sender;
     }
 
     @Override
@@ -58,23 +54,23 @@ final class ServiceManager implements RoundListener {
 
     /** Sends one message at a time, and retries after the next round. */
     private synchronized void notifySystemd() {
-        boolean ready = settled && !toldReady;
+        boolean ready = settled && !sentReady;
         String line = status;
         List<String> news = new ArrayList<>();
         if (ready) {
             news.add("--ready");
         }
-        if (!line.equals(toldStatus)) {
+        if (!line.equals(sentStatus)) {
             news.add("--status=" + line);
         }
-        if (present && !telling && !news.isEmpty()) {
-            telling = true;
-            blocking.execute(() -> told(ready, line, notifier.notifySystemd(news)));
+        if (present && !sending && !news.isEmpty()) {
+            sending = true;
+            blocking.execute(() -> onSent(ready, line, sender.send(news)));
         }
     }
 
-    private synchronized void told(boolean ready, String line, Optional<String> failure) {
-        telling = false;
+    private synchronized void onSent(boolean ready, String line, Optional<String> failure) {
+        sending = false;
         if (failure.isPresent()) {
             if (!failure.get().equals(problem)) {
                 log.warn("cannot notify systemd, retrying after each round: {}", failure.get());
@@ -83,12 +79,12 @@ final class ServiceManager implements RoundListener {
             return;
         }
         problem = "";
-        toldReady |= ready;
-        toldStatus = line;
+        sentReady |= ready;
+        sentStatus = line;
         notifySystemd();
     }
 
-    private static Optional<String> run(List<String> news) {
+    static Optional<String> runSystemdNotify(List<String> news) {
         List<String> command = new ArrayList<>(List.of("systemd-notify"));
         command.addAll(news);
         try {

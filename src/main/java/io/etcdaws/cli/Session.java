@@ -6,26 +6,25 @@ import io.etcdaws.aws.AwsGroupSource;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.CredentialsException;
-import io.etcdaws.etcd.Defragmenter;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.etcd.HttpEtcdClient;
-import io.etcdaws.etcd.MemberMetrics;
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.etcd.MembershipLock;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.PrintStream;
+import java.net.URI;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -35,20 +34,23 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Observes the group as a plan does, for commands that do their work step by step. */
-final class GroupObserver implements AutoCloseable {
-    private final Settings settings;
+/** A command's access to the terminal, AWS, etcd and the snapshots. All methods block. */
+final class Session implements AutoCloseable {
+    final Invocation invocation;
+    final Settings settings;
+    final PrintStream results;
     private final ActorSystem<Void> system;
+    private final Map<URI, SnapshotStore> stores = new HashMap<>();
     private int looks;
 
-    GroupObserver(Settings settings) {
+    Session(Invocation invocation, Settings settings, PrintStream results) {
+        if (settings.reconcile().mode() != Mode.PLAN) {
+            throw new IllegalArgumentException("the reconciler of a command must only observe");
+        }
+        this.invocation = invocation;
         this.settings = settings;
+        this.results = results;
         this.system = settings.start(Behaviors.empty());
-    }
-
-    /** The actor system of all observations. It ends with this observer. */
-    ActorSystem<?> system() {
-        return system;
     }
 
     /** Observes for one round. Changes nothing. */
@@ -66,8 +68,7 @@ final class GroupObserver implements AutoCloseable {
             }
         });
         // A plan that waits for time to pass would go on after its first round.
-        Assembly.Listeners listeners = Assembly.Listeners.of(RoundListener.ofObservations(seen::complete));
-        Assembly assembly = new Assembly(settings, Mode.PLAN, SystemMonotonicClock.start(), listeners);
+        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
         looks++;
         ActorRef<Reconciler.Command> reconciler =
                 system.systemActorOf(assembly.reconciler(outcome), "look-" + looks, Props.empty());
@@ -88,38 +89,10 @@ final class GroupObserver implements AutoCloseable {
         return EtcdException.await(client().snapshot(endpoint(address)));
     }
 
-    /** Restores snapshots on this machine in a drill. */
-    Drill drill() throws CredentialsException {
-        return Assembly.drill(client(), settings.etcd());
-    }
-
-    /** The metrics of the etcd at an address; empty if it does not report them. */
-    Optional<MemberMetrics> metrics(Address address) throws CredentialsException {
-        try {
-            return Optional.of(EtcdException.await(client().metrics(endpoint(address))));
-        } catch (EtcdException e) {
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * The configured lifecycle hooks that the group does not have. Also tries the calls about them: a heartbeat only delays an action
-     * that is under way.
-     */
-    Map<Transition, String> missingHooks(Observation seen) throws CommandFailed {
-        String group = seen.group().name();
-        return ask(actions -> actions.hold(seen.self(), group, Transition.LAUNCHING)
-                .thenCompose(done -> actions.hold(seen.self(), group, Transition.TERMINATING))
-                .thenCompose(done -> actions.missingHooks(seen.self(), group)));
-    }
-
-    Defragmenter defragmenter() throws CredentialsException {
-        return new Defragmenter(client(), this::endpoint);
-    }
-
-    /** Tries to keep other nodes from changing the members. */
-    MembershipLock lock(Observation seen, String holder) throws CredentialsException {
-        return MembershipLock.tryOnce(client(), endpoint(seen.self().address()), holder);
+    /** The group's snapshots at a location. */
+    Snapshots snapshots(URI location, Observation seen) {
+        SnapshotStore store = stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, seen, system));
+        return Snapshots.of(store, seen.group().name());
     }
 
     HttpEtcdClient client() throws CredentialsException {
@@ -131,7 +104,7 @@ final class GroupObserver implements AutoCloseable {
         return settings.etcd().endpoint(address);
     }
 
-    <T> T ask(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
+    <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
         AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
         try {
             return action.apply(group.actions()).toCompletableFuture().join();
@@ -145,6 +118,7 @@ final class GroupObserver implements AutoCloseable {
 
     @Override
     public void close() {
+        stores.values().forEach(SnapshotStore::close);
         system.terminate();
     }
 }
