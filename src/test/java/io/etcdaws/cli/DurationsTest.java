@@ -27,21 +27,8 @@ final class DurationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "5",
-                "s",
-                "0s",
-                "-5s",
-                "1.5s",
-                "5 parsecs",
-                "31d",
-                "P",
-                "PT-1S",
-                "9999999999s",
-                "p30000000000d"
-            })
+    @ValueSource(strings = {"", "5", "s", "1.5s", "5 parsecs", "P"})
+    @ValueSource(strings = {"0s", "-5s", "31d", "PT-1S", "9999999999s", "p30000000000d"})
     void needAUnitAndAreWithinLimits(String text) {
         assertEquals(Optional.empty(), Durations.parse(text));
     }

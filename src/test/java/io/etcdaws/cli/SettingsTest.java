@@ -6,18 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.etcdaws.cli.Settings.DataDirectoryPart;
-import io.etcdaws.cli.Settings.LogPart;
-import io.etcdaws.cli.Settings.SnapshotPart;
 import io.etcdaws.etcd.EtcdSettings;
-import io.etcdaws.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Policy;
-import io.etcdaws.peersfile.ChangeCommand;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -57,6 +51,78 @@ final class SettingsTest {
             "ETCD_AWS_MEMBERSHIP_REMOVE_AFTER",
             "ETCD_AWS_MANAGEMENT_ADDRESS");
 
+    /**
+     * Every key, a value for it, the setting that it determines, and that setting by default and with all these values. A row
+     * without a key has no key of its own. PEM stands for a file that exists. group.name cannot be set together with proxy.group.
+     */
+    private static final String KEYS = """
+            peers-file.path               | /run/peers            | peersFile.path                 | /etc/sysconfig/etcd-peers -> /run/peers
+            peers-file.format             | etcd-yaml             | peersFile.format               | systemd -> etcd-yaml
+            peers-file.extended           | true                  | peersFile.extended             | false -> true
+            peers-file.on-change          | reload 'the proxy'    | changeCommand.argv             | none -> [reload, the proxy]
+            peers-file.on-change-timeout  | 8s                    | changeCommand.deadline         | none -> PT8S
+                                          |                       | changeCommand.peersFile        | none -> /run/peers
+            etcd.data-dir                 | /mnt/etcd             | dataDirectory.path             | /var/lib/etcd -> /mnt/etcd
+                                          |                       | dataDirectory.configured       | false -> true
+                                          |                       | peersFile.dataDirectory        | none -> /mnt/etcd
+            etcd.wal-dir                  | /mnt/wal              | dataDirectory.log              | none -> /mnt/wal
+            etcd.client-scheme            | https                 | etcd.clientScheme              | http -> https
+                                          |                       | peersFile.clientScheme         | http -> https
+            etcd.peer-scheme              | https                 | etcd.peerScheme                | http -> https
+                                          |                       | policy.peerScheme              | http -> https
+            etcd.client-port              | 4001                  | etcd.clientPort                | 2379 -> 4001
+                                          |                       | peersFile.clientPort           | 2379 -> 4001
+            etcd.peer-port                | 7001                  | etcd.peerPort                  | 2380 -> 7001
+                                          |                       | policy.peerPort                | 2380 -> 7001
+            etcd.api                      | v2                    | etcd.api                       | AUTO -> V2
+            etcd.cluster-token            | blue                  | policy.clusterToken            | etcd-cluster -> blue
+            etcd.tls.ca-file              | PEM                   | etcd.caFile                    | none -> PEM
+            etcd.tls.cert-file            | PEM                   | etcd.certFile                  | none -> PEM
+            etcd.tls.key-file             | PEM                   | etcd.keyFile                   | none -> PEM
+            etcd.tls.insecure-skip-verify | true                  | etcd.insecureSkipVerify        | false -> true
+            etcd.username                 | root                  | etcd.username                  | none -> root
+            etcd.password-file            | PEM                   | etcd.passwordFile              | none -> PEM
+            etcd.token-file               | PEM                   | etcd.tokenFile                 | none -> PEM
+            etcd.probe-timeout            | 700ms                 | etcd.probeTimeout              | PT2S -> PT0.7S
+            etcd.change-timeout           | PT9S                  | etcd.changeTimeout             | PT5S -> PT9S
+            etcd.change-attempts          | 2                     | reconcile.refusals             | 30 -> 2
+            group.name                    |                       | aws.groupName                  | none -> none
+            group.ip-family               | ipv6                  | aws.ipFamily                   | AUTO -> IPV6
+            group.cluster-tag             | etcd:blue             | aws.clusterMarkTag             | etcd-aws:cluster-id -> etcd:blue
+            group.launch-hook             | launching             | aws.launchHook                 | etcd-aws-launch -> launching
+            group.terminate-hook          | terminating           | aws.terminateHook              | etcd-aws-terminate -> terminating
+            proxy.group                   | masters               | aws.proxyGroup                 | none -> masters
+                                          |                       | policy.role                    | MEMBER -> PROXY
+            proxy.by-tag                  | true                  | aws.byTag                      | false -> true
+            metadata.endpoint             | http://127.0.0.1:1338 | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338
+            metadata.endpoint-mode        | ipv6                  | aws.metadataEndpoint           | http://169.254.169.254 -> http://127.0.0.1:1338
+            metadata.imds-v1-allowed      | true                  | aws.metadataV1Allowed          | false -> true
+            metadata.timeout              | 1s                    | aws.metadataTimeout            | PT3S -> PT1S
+            metadata.watch-interval       | 7s                    | watchInterval                  | PT5S -> PT7S
+            aws.region                    | eu-central-1          | aws.region                     | none -> eu-central-1
+            aws.call-timeout              | 20s                   | aws.callTimeout                | PT10S -> PT20S
+            aws.max-attempts              | 7                     | aws.maxAttempts                | 6 -> 7
+                                          |                       | aws.backoffBase                | PT0.2S -> PT0.2S
+                                          |                       | aws.backoffMax                 | PT5S -> PT5S
+            aws.scan-max-age              | 4s                    | aws.scanMaxAge                 | PT2S -> PT4S
+            once.timeout                  | 10 minutes            | reconcile.timeout              | PT5M -> PT10M
+            bootstrap.stable-margin       | 6s                    | policy.stableMargin            | PT5S -> PT6S
+                                          |                       | policy.givenUp                 | none -> none
+            membership.join-as            | learner               | policy.joinAs                  | AUTO -> LEARNER
+            membership.remove-after       | 2m                    | policy.removeAfter             | PT1M -> PT2M
+            membership.confirm-after      | 11s                   | policy.confirmAfter            | PT10S -> PT11S
+            membership.learner-timeout    | 4m                    | policy.periodic.learnerTimeout | PT5M -> PT4M
+            membership.replace-timeout    | 9m                    | policy.periodic.replaceTimeout | PT30M -> PT9M
+            reconcile.interval            | 1h                    | reconcile.interval             | PT30S -> PT1H
+                                          |                       | policy.periodic.takeOverAfter  | PT1M30S -> PT3H
+            snapshot.location             | s3://backups/etcd     | snapshots.location             | none -> s3://backups/etcd
+            snapshot.interval             | 2h                    | snapshots.interval             | PT30M -> PT2H
+            snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
+            management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none
+            log.level                     | debug                 | log.level                      | INFO -> DEBUG
+            log.format                    | json                  | log.format                     | TEXT -> JSON
+            """;
+
     @TempDir
     Path directory;
 
@@ -68,79 +134,33 @@ final class SettingsTest {
     }
 
     @Test
-    void hasThesePromisedAndSafeDefaults() {
-        Settings settings = load(Map.of());
+    void hasThePromisedDefaultsAndTakesEveryKeyFromTheFileOrTheEnvironment() throws Exception {
+        List<String[]> rows = KEYS.replace("PEM", pem.toString())
+                .lines()
+                .map(row -> row.split(" *(\\||->) *"))
+                .toList();
+        Map<String, String> values =
+                rows.stream().filter(row -> !row[0].isEmpty()).collect(Collectors.toMap(row -> row[0], row -> row[1]));
+        Map<String, String> environment = new TreeMap<>();
+        values.forEach((key, value) -> environment.put(EnvironmentVariables.nameOf(key), value));
+        Path file = file("etcd-aws " + ConfigFactory.parseMap(values).root().render());
 
-        assertEquals("""
-                Policy[role=MEMBER, joinAs=AUTO, stableMargin=PT5S, removeAfter=PT1M, confirmAfter=PT10S, \
-                peerScheme=http, peerPort=2380, givenUp=Optional.empty, clusterToken=etcd-cluster, periodic=Optional.empty]
-                PeersFileSettings[path=/etc/sysconfig/etcd-peers, format=systemd, extended=false, \
-                clientScheme=http, clientPort=2379, dataDirectory=Optional.empty]
-                EtcdSettings[clientScheme=http, peerScheme=http, clientPort=2379, peerPort=2380, api=AUTO, \
-                caFile=Optional.empty, certFile=Optional.empty, keyFile=Optional.empty, insecureSkipVerify=false, \
-                username=Optional.empty, passwordFile=Optional.empty, tokenFile=Optional.empty, \
-                probeTimeout=PT2S, changeTimeout=PT5S]
-                AwsSettings[metadataEndpoint=http://169.254.169.254, metadataV1Allowed=false, metadataTimeout=PT3S, \
-                region=Optional.empty, groupName=Optional.empty, proxyGroup=Optional.empty, byTag=false, ipFamily=AUTO, \
-                clusterMarkTag=etcd-aws:cluster-id, launchHook=Optional[etcd-aws-launch], \
-                terminateHook=Optional[etcd-aws-terminate], callTimeout=PT10S, maxAttempts=6, backoffBase=PT0.2S, \
-                backoffMax=PT5S, scanMaxAge=PT2S]""", parts(settings));
-        assertEquals(Optional.empty(), settings.changeCommand());
-        assertEquals(
-                new DataDirectoryPart(Path.of("/var/lib/etcd"), false, Optional.empty()), settings.dataDirectory());
-        assertEquals(30, settings.reconcile().refusals());
-        assertEquals(Duration.ofSeconds(5), settings.watchInterval());
-        assertEquals(Duration.ofMinutes(5), settings.reconcile().timeout());
-        assertEquals(Duration.ofSeconds(30), settings.reconcile().interval());
-        assertEquals(
-                new SnapshotPart(Optional.empty(), Duration.ofMinutes(30), Optional.empty()), settings.snapshots());
-        assertEquals(Optional.of(InetSocketAddress.createUnresolved("127.0.0.1", 2378)), settings.managementAddress());
-        assertEquals(new LogPart(org.slf4j.event.Level.INFO, OutputFormat.TEXT), settings.log());
-        assertEquals(List.of(), settings.warnings());
-    }
+        Settings defaults = load(Map.of());
+        Settings fromFile = load(file);
+        Settings fromEnvironment = load(environment);
 
-    @Test
-    void thePeriodicModeGivesAnotherNodeThreeTurns() {
-        Settings settings = Settings.load(MainTest.invocation(""), Map.of("ETCD_AWS_RECONCILE_INTERVAL", "20s"));
-
-        assertEquals(
-                Optional.of(new Policy.Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofMinutes(1))),
-                settings.policy().periodic());
-    }
-
-    @Test
-    void aCommandThatCannotBeSplitIsRefused() {
-        assertTrue(refusal(Map.of("ETCD_AWS_PEERS_FILE_ON_CHANGE", "reload 'the proxy"))
-                .contains("etcd-aws.peers-file.on-change"));
-    }
-
-    @Test
-    void anAnswerMustNotConfirmItself() {
-        assertTrue(refusal(Map.of("ETCD_AWS_AWS_SCAN_MAX_AGE", "10s")).contains("etcd-aws.aws.scan-max-age"));
+        assertEquals(new SettingsSources().keys(), values.keySet());
+        assertEquals(List.of(), defaults.warnings());
+        for (String[] row : rows) {
+            assertEquals(row[3], setting(defaults, row[2]), row[2]);
+            assertEquals(row[4], setting(fromFile, row[2]), row[2]);
+            assertEquals(row[4], setting(fromEnvironment, row[2]), row[2]);
+        }
     }
 
     @Test
     void settingsThatAreReadTwiceAreEqual() {
         assertEquals(load(Map.of()), load(Map.of()));
-    }
-
-    @Test
-    void takesEveryKeyFromTheFile() throws IOException {
-        assertEquals(new SettingsSources().keys(), everyKeyChanged().keySet());
-
-        assertEveryKeyChanged(load(
-                file(everyKeyChanged().entrySet().stream()
-                        .map(entry -> "etcd-aws." + entry.getKey() + " = \"" + entry.getValue() + "\"")
-                        .collect(Collectors.joining("\n"))),
-                Map.of()));
-    }
-
-    @Test
-    void takesEveryKeyFromTheEnvironment() {
-        Map<String, String> environment = new TreeMap<>();
-        everyKeyChanged().forEach((key, value) -> environment.put(EnvironmentVariables.nameOf(key), value));
-
-        assertEveryKeyChanged(load(environment));
     }
 
     @Test
@@ -158,17 +178,13 @@ final class SettingsTest {
     void documentsEveryKey() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("application.conf"));
 
-        for (int i = 0; i < lines.size(); i++) {
-            boolean key = lines.get(i).strip().matches("[a-z0-9.-]+ = .*");
-            boolean ofAPair = key && lines.get(i - 1).strip().matches("[a-z0-9.-]+ = .*");
-            boolean inCommentedSection =
-                    lines.get(i - 1 < 0 ? 0 : i - 1).strip().endsWith("{");
-            assertTrue(
-                    !key
-                            || ofAPair
-                            || inCommentedSection
-                            || lines.get(i - 1).strip().startsWith("#"),
-                    lines.get(i));
+        String key = "[a-z0-9.-]+ = .*";
+        String before = "";
+        for (String line : lines) {
+            // A key may share the comment of the key before it, or of its section.
+            boolean explained = before.startsWith("#") || before.matches(key) || before.endsWith("{");
+            assertTrue(explained || !line.strip().matches(key), line);
+            before = line.strip();
         }
     }
 
@@ -223,15 +239,6 @@ final class SettingsTest {
         assertEquals(1, settings.warnings().size());
     }
 
-    @Test
-    void prefersItsOwnVariablesToThoseOfTheScript() {
-        assertEquals(
-                4002,
-                load(Map.of("ETCD_CLIENT_PORT", "4001", "ETCD_AWS_ETCD_CLIENT_PORT", "4002"))
-                        .etcd()
-                        .clientPort());
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"false", "No", "off", "0", "", "  "})
     void acceptsAPlainNoForTheTag(String value) {
@@ -239,53 +246,39 @@ final class SettingsTest {
                 load(Map.of("PROXY_ASG", "masters", "ASG_BY_TAG", value)).aws().byTag());
     }
 
-    @Test
-    void takesTheVariablesThatAwsToolsShare() {
-        assertEquals(
-                Optional.of("eu-west-1"),
-                load(Map.of("AWS_DEFAULT_REGION", "us-east-1", "AWS_REGION", "eu-west-1"))
-                        .aws()
-                        .region());
-        assertEquals(
-                Optional.of("us-east-1"),
-                load(Map.of("AWS_DEFAULT_REGION", "us-east-1")).aws().region());
-        assertEquals(
-                URI.create("http://[fd00:ec2::254]"),
-                load(Map.of("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", "IPv6"))
-                        .aws()
-                        .metadataEndpoint());
-        assertEquals(
-                URI.create("http://127.0.0.1:1338/"),
-                load(Map.of(
-                                "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", "IPv6",
-                                "AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338/"))
-                        .aws()
-                        .metadataEndpoint());
-    }
-
-    @Test
-    void treatsAnEmptyVariableAsUnset() {
-        Settings settings = load(Map.of("ETCD_AWS_ETCD_DATA_DIR", "", "ETCD_AWS_ETCD_API", " ", "ETCD_CURLOPTS", ""));
-
-        assertFalse(settings.dataDirectory().configured());
-        assertEquals(ApiChoice.AUTO, settings.etcd().api());
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Its own variables override those of the script.
+            ETCD_CLIENT_PORT=4001 ETCD_AWS_ETCD_CLIENT_PORT=4002 | etcd.clientPort | 4002
+            # The variables that AWS tools share.
+            AWS_DEFAULT_REGION=us-east-1 AWS_REGION=eu-west-1 | aws.region | eu-west-1
+            AWS_DEFAULT_REGION=us-east-1 | aws.region | us-east-1
+            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 | aws.metadataEndpoint | http://[fd00:ec2::254]
+            AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 AWS_EC2_METADATA_SERVICE_ENDPOINT=http://a:1/ | aws.metadataEndpoint | http://a:1/
+            # An empty variable is not set.
+            ETCD_AWS_ETCD_DATA_DIR= | dataDirectory.configured | false
+            ETCD_AWS_ETCD_API=" " ETCD_CURLOPTS= | etcd.api | AUTO
+            # Without files, https trusts the certificates of the runtime.
+            ETCD_CLIENT_SCHEME=https | etcd.caFile | none
+            """)
+    void readsVariables(String variables, String setting, String value) throws Exception {
+        assertEquals(value, setting(load(environment(variables)), setting));
     }
 
     @Test
     void knowsWhetherTheDataDirectoryWasNamedEvenIfItIsTheDefault() throws IOException {
-        Path file = file("etcd-aws.etcd.data-dir = /var/lib/etcd");
+        Settings fromFile = load(file("etcd-aws.etcd.data-dir = /var/lib/etcd"));
+        Settings fromEnvironment = load(Map.of("ETCD_AWS_ETCD_DATA_DIR", "/var/lib/etcd"));
 
-        assertTrue(load(file, Map.of()).dataDirectory().configured());
-        assertTrue(load(Map.of("ETCD_AWS_ETCD_DATA_DIR", "/var/lib/etcd"))
-                .dataDirectory()
-                .configured());
+        assertTrue(fromFile.dataDirectory().configured());
+        assertTrue(fromEnvironment.dataDirectory().configured());
     }
 
     @Test
     void handsPekkosSectionOnToTheActorSystem() throws IOException {
         Path file = file("pekko.scheduler.tick-duration = 33ms");
 
-        ActorSystem<Void> system = load(file, Map.of()).start(Behaviors.empty());
+        ActorSystem<Void> system = load(file).start(Behaviors.empty());
         try {
             assertEquals(
                     Duration.ofMillis(33), system.settings().config().getDuration("pekko.scheduler.tick-duration"));
@@ -320,6 +313,7 @@ final class SettingsTest {
         "ETCD_AWS_METADATA_ENDPOINT, 'http://127.0.0.1:99999', etcd-aws.metadata.endpoint, from 1 to 65535",
         "ETCD_AWS_METADATA_ENDPOINT, 'http://127.0.0.1:0', etcd-aws.metadata.endpoint, from 1 to 65535",
         "ETCD_AWS_METADATA_ENDPOINT, 'http://[fe80::1%25eth0]', etcd-aws.metadata.endpoint, http://",
+        "ETCD_AWS_PEERS_FILE_ON_CHANGE, reload 'the proxy, etcd-aws.peers-file.on-change, every quote closed",
         "RETRY_TIMES, 0, etcd-aws.etcd.change-attempts, from 1",
         "ETCD_AWS_LOG_LEVEL, loud, etcd-aws.log.level, debug",
     })
@@ -334,7 +328,7 @@ final class SettingsTest {
     void namesFileAndLine() throws IOException {
         Path file = file("etcd-aws {\n  etcd {\n    client-port = many\n  }\n}\n");
 
-        String message = refusal(file, Map.of());
+        String message = refusal(file);
 
         assertTrue(message.contains("etcd-aws.etcd.client-port is 'many' (" + file + ", line 3)"), message);
     }
@@ -353,7 +347,7 @@ final class SettingsTest {
         "etcd-aws.\"peers-file.path\" = x, peers-file.path, is unknown",
     })
     void refusesKeysThatItDoesNotKnow(String content, String key, String words) throws IOException {
-        String message = refusal(file(content), Map.of());
+        String message = refusal(file(content));
 
         assertTrue(message.contains(key), message);
         assertTrue(message.contains(words), message);
@@ -372,37 +366,31 @@ final class SettingsTest {
 
     @Test
     void refusesFilesThatCannotBeRead() throws IOException {
-        assertTrue(refusal(directory.resolve("none.conf"), Map.of()).contains("none.conf"));
-        assertTrue(refusal(directory, Map.of()).contains("not a readable file"));
-        assertTrue(refusal(file("etcd-aws {"), Map.of()).contains("some.conf"));
-        assertTrue(refusal(file("etcd-aws.group.name = ${nowhere}"), Map.of()).contains("nowhere"));
+        assertTrue(refusal(directory.resolve("none.conf")).contains("none.conf"));
+        assertTrue(refusal(directory).contains("not a readable file"));
+        assertTrue(refusal(file("etcd-aws {")).contains("some.conf"));
+        assertTrue(refusal(file("etcd-aws.group.name = ${nowhere}")).contains("nowhere"));
     }
 
-    @Test
-    void refusesHalfOfAPair() {
-        String certificate =
-                refusal(Map.of("ETCD_AWS_ETCD_TLS_CERT_FILE", pem.toString(), "ETCD_CLIENT_SCHEME", "https"));
-        String user = refusal(Map.of("ETCD_AWS_ETCD_USERNAME", "root"));
-        String password = refusal(Map.of("ETCD_AWS_ETCD_PASSWORD_FILE", pem.toString()));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Half of a pair.
+            ETCD_AWS_ETCD_TLS_CERT_FILE=PEM ETCD_CLIENT_SCHEME=https | etcd-aws.etcd.tls.key-file is not set
+            ETCD_AWS_ETCD_USERNAME=root | etcd-aws.etcd.password-file is not set
+            ETCD_AWS_ETCD_PASSWORD_FILE=PEM | etcd-aws.etcd.username is not set
+            # Certificates, although nothing is encrypted.
+            ETCD_CURLOPTS="--cacert PEM" | environment variable ETCD_CURLOPTS, --cacert.*https
+            # Member and proxy at once.
+            PROXY_ASG=a ETCD_AWS_GROUP_NAME=a | environment variable ETCD_AWS_GROUP_NAME.*environment variable PROXY_ASG
+            # The peers file could not be written, which must be found before any change.
+            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | ETCD_INITIAL_CLUSTER_TOKEN
+            # An answer would confirm itself.
+            ETCD_AWS_AWS_SCAN_MAX_AGE=10s | etcd-aws.aws.scan-max-age
+            """)
+    void refusesSettingsThatDoNotFitTogether(String variables, String pattern) {
+        String message = refusal(environment(variables));
 
-        assertTrue(certificate.contains("etcd-aws.etcd.tls.key-file is not set"), certificate);
-        assertTrue(user.contains("etcd-aws.etcd.password-file is not set"), user);
-        assertTrue(password.contains("etcd-aws.etcd.username is not set"), password);
-    }
-
-    @Test
-    void refusesCertificatesIfNothingIsEncrypted() {
-        String message = refusal(Map.of("ETCD_CURLOPTS", "--cacert " + pem));
-
-        assertTrue(message.contains("environment variable ETCD_CURLOPTS, --cacert"), message);
-        assertTrue(message.contains("https"), message);
-    }
-
-    @Test
-    void trustsTheRuntimesCertificatesForHttpsWithoutFiles() {
-        assertEquals(
-                Optional.empty(),
-                load(Map.of("ETCD_CLIENT_SCHEME", "https")).etcd().caFile());
+        assertTrue(Pattern.compile(pattern).matcher(message).find(), message);
     }
 
     @Test
@@ -419,24 +407,11 @@ final class SettingsTest {
     }
 
     @Test
-    void refusesToBeMemberAndProxyAtOnce() {
-        String message = refusal(Map.of("PROXY_ASG", "masters", "ETCD_AWS_GROUP_NAME", "masters"));
-
-        assertTrue(message.contains("environment variable PROXY_ASG"), message);
-        assertTrue(message.contains("environment variable ETCD_AWS_GROUP_NAME"), message);
-    }
-
-    @Test
-    void findsBeforeAnyChangeThatTheFileCouldNotBeWritten() {
-        assertTrue(refusal(Map.of("ETCD_AWS_ETCD_CLUSTER_TOKEN", "two words")).contains("ETCD_INITIAL_CLUSTER_TOKEN"));
-    }
-
-    @Test
     void warnsAboutSuspiciousSettings() throws IOException {
         Path file = file("etcd-aws { etcd { username = root, password-file = \"" + pem
                 + "\", tls.insecure-skip-verify = yes }, once.timeout = 5s }");
 
-        List<String> warnings = load(file, Map.of()).warnings();
+        List<String> warnings = load(file).warnings();
 
         assertEquals(3, warnings.size());
         Stream.of("insecure-skip-verify", "password is visible", "no new cluster can form")
@@ -444,105 +419,25 @@ final class SettingsTest {
                         warnings.stream().anyMatch(warning -> warning.contains(words)), warnings.toString()));
     }
 
-    /** Every key with a value other than its default; proxy.group is left to a test of its own. */
-    private Map<String, String> everyKeyChanged() {
-        return new TreeMap<>(Map.ofEntries(
-                Map.entry("peers-file.path", "/run/peers"),
-                Map.entry("peers-file.format", "etcd-yaml"),
-                Map.entry("peers-file.extended", "true"),
-                Map.entry("peers-file.on-change", "reload 'the proxy'"),
-                Map.entry("peers-file.on-change-timeout", "8s"),
-                Map.entry("etcd.data-dir", "/mnt/etcd"),
-                Map.entry("etcd.wal-dir", "/mnt/wal"),
-                Map.entry("etcd.client-scheme", "https"),
-                Map.entry("etcd.peer-scheme", "https"),
-                Map.entry("etcd.client-port", "4001"),
-                Map.entry("etcd.peer-port", "7001"),
-                Map.entry("etcd.api", "v2"),
-                Map.entry("etcd.cluster-token", "blue"),
-                Map.entry("etcd.tls.ca-file", pem.toString()),
-                Map.entry("etcd.tls.cert-file", pem.toString()),
-                Map.entry("etcd.tls.key-file", pem.toString()),
-                Map.entry("etcd.tls.insecure-skip-verify", "true"),
-                Map.entry("etcd.username", "root"),
-                Map.entry("etcd.password-file", pem.toString()),
-                Map.entry("etcd.token-file", pem.toString()),
-                Map.entry("etcd.probe-timeout", "700ms"),
-                Map.entry("etcd.change-timeout", "PT9S"),
-                Map.entry("etcd.change-attempts", "2"),
-                Map.entry("group.name", ""),
-                Map.entry("group.ip-family", "ipv6"),
-                Map.entry("group.cluster-tag", "etcd:blue"),
-                Map.entry("group.launch-hook", "launching"),
-                Map.entry("group.terminate-hook", "terminating"),
-                Map.entry("proxy.group", "masters"),
-                Map.entry("proxy.by-tag", "true"),
-                Map.entry("metadata.endpoint", "http://127.0.0.1:1338"),
-                Map.entry("metadata.endpoint-mode", "ipv6"),
-                Map.entry("metadata.imds-v1-allowed", "true"),
-                Map.entry("metadata.timeout", "1s"),
-                Map.entry("metadata.watch-interval", "7s"),
-                Map.entry("aws.region", "eu-central-1"),
-                Map.entry("aws.call-timeout", "20s"),
-                Map.entry("aws.max-attempts", "7"),
-                Map.entry("aws.scan-max-age", "4s"),
-                Map.entry("once.timeout", "10 minutes"),
-                Map.entry("bootstrap.stable-margin", "6s"),
-                Map.entry("membership.join-as", "learner"),
-                Map.entry("membership.remove-after", "2m"),
-                Map.entry("membership.confirm-after", "11s"),
-                Map.entry("membership.learner-timeout", "4m"),
-                Map.entry("membership.replace-timeout", "9m"),
-                Map.entry("reconcile.interval", "1h"),
-                Map.entry("snapshot.location", "s3://backups/etcd"),
-                Map.entry("snapshot.interval", "2h"),
-                Map.entry("snapshot.endpoint", "http://127.0.0.1:8333"),
-                Map.entry("management.address", "off"),
-                Map.entry("log.level", "debug"),
-                Map.entry("log.format", "json")));
+    /** The value at a path such as {@code etcd.clientPort}. */
+    private static String setting(Settings settings, String path) throws ReflectiveOperationException {
+        Object value = settings;
+        for (String name : path.split("\\.", -1)) {
+            value = value.getClass().getMethod(name).invoke(value);
+            if (value instanceof Optional<?> optional) {
+                if (optional.isEmpty()) {
+                    return "none";
+                }
+                value = optional.get();
+            }
+        }
+        return value.toString();
     }
 
-    private void assertEveryKeyChanged(Settings settings) {
-        assertEquals("""
-                Policy[role=PROXY, joinAs=LEARNER, stableMargin=PT6S, removeAfter=PT2M, confirmAfter=PT11S, \
-                peerScheme=https, peerPort=7001, givenUp=Optional.empty, clusterToken=blue, periodic=Optional.empty]
-                PeersFileSettings[path=/run/peers, format=etcd-yaml, extended=true, \
-                clientScheme=https, clientPort=4001, dataDirectory=Optional[/mnt/etcd]]
-                EtcdSettings[clientScheme=https, peerScheme=https, clientPort=4001, peerPort=7001, api=V2, \
-                caFile=Optional[PEM], certFile=Optional[PEM], keyFile=Optional[PEM], insecureSkipVerify=true, \
-                username=Optional[root], passwordFile=Optional[PEM], tokenFile=Optional[PEM], \
-                probeTimeout=PT0.7S, changeTimeout=PT9S]
-                AwsSettings[metadataEndpoint=http://127.0.0.1:1338, metadataV1Allowed=true, metadataTimeout=PT1S, \
-                region=Optional[eu-central-1], groupName=Optional.empty, proxyGroup=Optional[masters], byTag=true, \
-                ipFamily=IPV6, clusterMarkTag=etcd:blue, launchHook=Optional[launching], \
-                terminateHook=Optional[terminating], callTimeout=PT20S, maxAttempts=7, backoffBase=PT0.2S, \
-                backoffMax=PT5S, scanMaxAge=PT4S]""", parts(settings).replace(pem.toString(), "PEM"));
-        assertEquals(
-                Optional.of(new ChangeCommand(
-                        List.of("reload", "the proxy"), Duration.ofSeconds(8), Path.of("/run/peers"))),
-                settings.changeCommand());
-        assertEquals(
-                new DataDirectoryPart(Path.of("/mnt/etcd"), true, Optional.of(Path.of("/mnt/wal"))),
-                settings.dataDirectory());
-        assertEquals(2, settings.reconcile().refusals());
-        assertEquals(Duration.ofSeconds(7), settings.watchInterval());
-        assertEquals(Duration.ofMinutes(10), settings.reconcile().timeout());
-        assertEquals(Duration.ofHours(1), settings.reconcile().interval());
-        assertEquals(
-                new SnapshotPart(
-                        Optional.of(URI.create("s3://backups/etcd")),
-                        Duration.ofHours(2),
-                        Optional.of(URI.create("http://127.0.0.1:8333"))),
-                settings.snapshots());
-        assertEquals(Optional.empty(), settings.managementAddress());
-        assertEquals(new LogPart(org.slf4j.event.Level.DEBUG, OutputFormat.JSON), settings.log());
-    }
-
-    /** The larger parts, with the names of their values. */
-    private static String parts(Settings settings) {
-        return Stream.of(settings.policy(), settings.peersFile(), settings.etcd(), settings.aws())
-                .map(Object::toString)
-                .collect(Collectors.joining("\n"));
+    private Map<String, String> environment(String assignments) {
+        return ShellWords.split(assignments.replace("PEM", pem.toString())).stream()
+                .map(word -> word.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
 
     private Path file(String content) throws IOException {
@@ -550,19 +445,19 @@ final class SettingsTest {
     }
 
     private static Settings load(Map<String, String> environment) {
-        return Settings.load(MainTest.invocation("--once"), environment);
+        return Settings.load(MainTest.invocation(""), environment);
     }
 
-    private static Settings load(Path file, Map<String, String> environment) {
-        return Settings.load(MainTest.invocation("--once --config " + file), environment);
+    private static Settings load(Path file) {
+        return Settings.load(MainTest.invocation("--config " + file), Map.of());
     }
 
     private static String refusal(Map<String, String> environment) {
         return refusal(() -> load(environment));
     }
 
-    private static String refusal(Path file, Map<String, String> environment) {
-        return refusal(() -> load(file, environment));
+    private static String refusal(Path file) {
+        return refusal(() -> load(file));
     }
 
     private static String refusal(org.junit.jupiter.api.function.Executable loading) {
