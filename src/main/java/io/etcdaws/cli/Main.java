@@ -13,6 +13,7 @@ import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,8 @@ public final class Main {
         this.runner = runner;
     }
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws InterruptedException {
+        Relaunch.run(List.of(arguments)).ifPresent(System::exit);
         ExitCode code = new Main(
                         System.getenv(), System.out, System.err, new ReconcilerRunner(System.getenv(), System.out))
                 .run(arguments);

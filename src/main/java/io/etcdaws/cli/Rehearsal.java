@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -26,32 +27,28 @@ final class Rehearsal {
 
     private static final Duration TIME_FOR_ROUNDS = Duration.ofSeconds(4);
 
-    private static final String SCENE_PASSWORD = "rehearsal";
+    private static final String PASSWORD = "rehearsal";
 
     private Rehearsal() {}
 
-    /**
-     * Runs the rehearsal.
-     *
-     * @param arguments a PKCS #12 store with a key for {@code localhost} and the password {@code rehearsal}
-     */
     public static void main(String[] arguments) throws InterruptedException {
         ProcessExit.after(LIMIT, () -> require(false, "over within " + LIMIT.toSeconds() + " s"));
         try {
-            rehearse(Path.of(arguments[0]));
+            rehearse();
         } catch (IOException | GeneralSecurityException e) {
             require(false, e.toString());
         }
         System.exit(0);
     }
 
-    private static void rehearse(Path keys) throws IOException, GeneralSecurityException, InterruptedException {
+    private static void rehearse() throws IOException, GeneralSecurityException, InterruptedException {
         Path directory = Files.createTempDirectory("etcd-aws-rehearsal");
         Path peersFile = directory.resolve("etcd-peers");
+        Path keys = createKey(directory);
         StandIn standIn = new StandIn();
-        String aws = "https://localhost:" + standIn.serveApis(keys, SCENE_PASSWORD);
+        String aws = "https://localhost:" + standIn.serveApis(keys, PASSWORD);
         System.setProperty("javax.net.ssl.trustStore", keys.toString());
-        System.setProperty("javax.net.ssl.trustStorePassword", SCENE_PASSWORD);
+        System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
         System.setProperty("aws.accessKeyId", "none");
         System.setProperty("aws.secretAccessKey", "none");
         int management = freePort();
@@ -90,6 +87,15 @@ final class Rehearsal {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> file.toFile().delete());
         }
+    }
+
+    /** Returns a PKCS #12 store with a key for localhost, so that the TLS classes are recorded, too. */
+    private static Path createKey(Path directory) throws IOException, InterruptedException {
+        String options = "-genkeypair -keyalg EC -dname CN=localhost -ext san=dns:localhost -keystore keys -storepass ";
+        ProcessBuilder keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool");
+        keytool.command().addAll(List.of((options + PASSWORD).split(" ")));
+        require(keytool.directory(directory.toFile()).inheritIO().start().waitFor() == 0, "keytool creates a key");
+        return directory.resolve("keys");
     }
 
     private static ExitCode run(Map<String, String> environment, String... arguments) {
