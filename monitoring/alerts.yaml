@@ -61,7 +61,7 @@ groups:
         annotations:
           summary: >-
             The etcd cluster {{ $labels.group }} needs attention ({{ $labels.kind }}). The log of etcd-aws says what to do.
-          runbook_url: docs/operations.md#conditions
+          runbook_url: docs/alerts.md#conditions
 
       - alert: EtcdSnapshotTooOld
         # The condition adapts to the configured interval. The age also counts if nobody updates the condition any more:

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/take-over.md", ROOT / "docs/limits.md")
+OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/tls.md", ROOT / "docs/take-over.md", ROOT / "docs/limits.md")
 
 
 def sections(document: Path) -> dict[str, list[str]]:
@@ -33,10 +33,10 @@ def block(section: str, part: str) -> str:
 
 
 def anchors(document: Path) -> set[str]:
-    """The anchors that GitHub generates for a document's headings."""
+    """The anchors that GitHub generates for a document's headings, and those that it names itself."""
     prose = re.sub(r"^```.*?^```$", "", document.read_text(), flags=re.MULTILINE | re.DOTALL)
     titles = re.findall(r"^#+ (.+)$", prose, flags=re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
+    return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles} | set(re.findall(r'<a name="(.+?)"', prose))
 
 
 def broken_links(document: Path) -> list[str]:

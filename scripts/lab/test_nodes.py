@@ -218,7 +218,7 @@ class SecureNodes(Nodes):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.cloud.aws_cli(block("TLS", "create-secret"))
+        cls.cloud.aws_cli(block("Without the templates", "create-secret"))
         os.environ["AWS_ENDPOINT_URL"] = AWS_URL  # commands on the machines inherit it
 
     def install_command(self, role: str = "") -> list[str]:
