@@ -97,7 +97,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
 
     /** Ends the run if the address cannot be used. */
     private void serve(ActorContext<?> context, InetSocketAddress address, CompletableFuture<Outcome> result) {
-        ManagementServer.Pages pages = ManagementServer.Pages.of(liveness, readiness, metrics, status);
+        ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
         ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
             if (failure != null) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;

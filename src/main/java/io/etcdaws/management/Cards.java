@@ -2,7 +2,6 @@ package io.etcdaws.management;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Database;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.LifecycleState;
@@ -13,7 +12,7 @@ import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.SeenCluster;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
-import io.etcdaws.view.Mood;
+import io.etcdaws.view.Severity;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
@@ -63,16 +62,15 @@ final class Cards {
         Optional<Member> member = members()
                 .filter(it -> seen.instanceOf(it).filter(instance::equals).isPresent())
                 .findFirst();
-        Optional<PeerState> state = instance.address()
-                .flatMap(address -> Optional.ofNullable(seen.peers().get(address)));
+        Optional<PeerState> state = instance.address().map(seen.peers()::get);
         String lifecycle = instance.lifecycle().map(LifecycleState::apiName).orElse("");
         return new Card(
                 instance.id().value(),
                 instance.id().value(),
                 instance.zone(),
                 member.map(this::role).orElse(NO_MEMBER),
-                state.map(Cards::health).orElse("not reached yet"),
-                mood(member, state),
+                state.map(PeerState::summary).orElse("not reached yet"),
+                severity(member, state),
                 Describe.states(instance),
                 Move.of(lifecycle),
                 facts(instance.address(), state));
@@ -85,8 +83,8 @@ final class Cards {
                 member.toString(),
                 "",
                 role(member),
-                health(state),
-                mood(Optional.of(member), Optional.of(state)),
+                state.summary(),
+                severity(Optional.of(member), Optional.of(state)),
                 "",
                 Move.LEAVING,
                 facts(Optional.empty(), Optional.of(state)));
@@ -104,11 +102,8 @@ final class Cards {
 
     /** How far a learner is behind. */
     private String progress(Member learner) {
-        long behind = members()
-                        .filter(cluster.orElseThrow()::leads)
-                        .mapToLong(this::index)
-                        .sum()
-                - index(learner);
+        Stream<Member> leader = members().filter(cluster.orElseThrow()::leads);
+        long behind = leader.mapToLong(this::index).sum() - index(learner);
         return index(learner) > 0 && behind > 0 ? String.format(", %,d entries behind", behind) : "";
     }
 
@@ -116,31 +111,14 @@ final class Cards {
         return cluster.orElseThrow().stateOf(member) instanceof Serving serving ? serving.index() : 0;
     }
 
-    private static String health(PeerState state) {
-        if (state instanceof Serving serving) {
-            String health = serving.database().noSpace() ? "refuses writes" : "healthy";
-            return serving.healthy() ? health : "has no quorum";
-        }
-        if (state instanceof PeerState.Forming) {
-            return "forms a new cluster";
-        }
-        if (state instanceof PeerState.HoldsData) {
-            return "waits for a quorum";
-        }
-        if (state instanceof PeerState.Silent) {
-            return "does not answer";
-        }
-        return state instanceof PeerState.Rejected ? "rejects this node" : "etcd is not running";
-    }
-
-    private static Mood mood(Optional<Member> member, Optional<PeerState> state) {
+    private static Severity severity(Optional<Member> member, Optional<PeerState> state) {
         if (member.filter(Member::voter).isEmpty()) {
-            return Mood.BUSY;
+            return Severity.BUSY;
         }
         if (state.isPresent() && state.get() instanceof Serving serving) {
-            return serving.healthy() ? Mood.GOOD : Mood.BUSY;
+            return serving.healthy() ? Severity.GOOD : Severity.BUSY;
         }
-        return Mood.BAD;
+        return Severity.BAD;
     }
 
     private Map<String, String> facts(Optional<Address> address, Optional<PeerState> state) {
@@ -148,9 +126,9 @@ final class Cards {
         address.ifPresent(it -> facts.put("Address", it.host()));
         if (state.isPresent() && state.get() instanceof Serving serving) {
             facts.put("etcd", serving.version());
-            Database database = serving.database();
-            if (database.size() > 0) {
-                facts.put("Database", Card.size(database.size(), quota));
+            long size = serving.database().size();
+            if (size > 0) {
+                facts.put("Database", Card.size(size, quota));
             }
         }
         address.flatMap(expiry)

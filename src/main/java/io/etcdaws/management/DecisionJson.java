@@ -16,33 +16,22 @@ import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.InitialCluster;
-import io.etcdaws.reconcile.MembersJson;
-import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A decision as JSON, for programs that read plans and the status. */
 public final class DecisionJson implements Decision.Visitor<DecisionJson> {
-    private final JsonObject json;
+    private final JsonObject json = new JsonObject();
 
-    private DecisionJson(JsonObject json) {
-        this.json = json;
-    }
-
-    public static JsonObject of(Decision decision) {
-        JsonObject json = new JsonObject();
-        json.addProperty("kind", kind(decision));
+    private DecisionJson(Decision decision) {
+        json.addProperty("kind", Json.kind(decision));
         json.addProperty("summary", decision.summary());
         json.addProperty("rule", decision.reason().rule().toString());
         json.addProperty("why", decision.reason().why());
-        json.add("evidence", MembersJson.texts(decision.reason().evidence()));
-        return decision.accept(new DecisionJson(json)).json;
+        json.add("evidence", Json.tree(decision.reason().evidence()));
     }
 
-    /** Such as {@code write-peers-file}. */
-    private static String kind(Decision decision) {
-        return decision.getClass()
-                .getSimpleName()
-                .replaceAll("(?<=[a-z])(?=[A-Z])", "-")
-                .toLowerCase(Locale.ROOT);
+    public static JsonObject of(Decision decision) {
+        return decision.accept(new DecisionJson(decision)).json;
     }
 
     @Override
@@ -120,11 +109,8 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     private DecisionJson with(InitialCluster content) {
         json.addProperty("initialClusterState", Json.name(content.state()));
-        json.add(
-                "initialCluster",
-                MembersJson.texts(content.entries().stream()
-                        .map(InitialCluster.Entry::toString)
-                        .toList()));
+        Stream<String> entries = content.entries().stream().map(String::valueOf);
+        json.add("initialCluster", Json.tree(entries.toList()));
         return this;
     }
 }

@@ -27,6 +27,12 @@ public final class Json {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** The type of a value, such as {@code write-peers-file}. */
+    static String kind(Object value) {
+        String type = value.getClass().getSimpleName();
+        return type.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+    }
+
     static JsonElement tree(Object value) {
         return GSON.toJsonTree(value);
     }

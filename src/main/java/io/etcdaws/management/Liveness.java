@@ -1,32 +1,28 @@
 package io.etcdaws.management;
 
+import io.etcdaws.membership.Describe;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.List;
 
 /**
  * Answers {@code /health/live}: whether rounds continue. Their results do not matter, because a restart would not
  * improve them.
  */
-public final class Liveness implements Health, RoundListener {
+public final class Liveness implements RoundListener {
     private final InstantSource clock;
-    private final Duration bound;
+    private final Duration limit;
 
     /** When the current round began, or the next one must begin. */
     private volatile Instant expected;
 
-    /**
-     * Creates the check.
-     *
-     * @param bound how long a round may last, and how late it may begin
-     */
-    public Liveness(InstantSource clock, Duration bound) {
+    /** The limit is how long a round may last, and how late it may begin. */
+    public Liveness(InstantSource clock, Duration limit) {
         this.clock = clock;
-        this.bound = bound;
+        this.limit = limit;
         this.expected = clock.instant();
     }
 
@@ -40,8 +36,10 @@ public final class Liveness implements Health, RoundListener {
         expected = round.endedAt().plus(round.nextIn());
     }
 
-    @Override
-    public CompletionStage<Verdict> check() {
-        return CompletableFuture.completedFuture(new Verdict(Health.late(expected, clock, bound)));
+    /** Empty if rounds continue. */
+    List<String> problems() {
+        Duration late = Duration.between(expected, clock.instant());
+        String problem = "the next round is " + Describe.duration(late) + " late; the limit is ";
+        return late.compareTo(limit) > 0 ? List.of(problem + Describe.duration(limit)) : List.of();
     }
 }

@@ -1,9 +1,11 @@
 package io.etcdaws.management;
 
+import static io.etcdaws.view.Responses.json;
+import static io.etcdaws.view.Responses.text;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.gson.JsonObject;
-import io.etcdaws.management.Health.Verdict;
-import io.etcdaws.reconcile.MembersJson;
-import io.etcdaws.view.Page;
+import io.etcdaws.view.Responses;
 import io.etcdaws.view.View;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -11,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -21,19 +22,15 @@ import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.Host;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.StreamIdleTimeoutException;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.duration.FiniteDuration;
@@ -48,6 +45,7 @@ public final class ManagementServer {
     private static final ContentType METRICS = ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
 
     private static final String VIEW = "/view.json";
+    private static final String NOT_FOUND = "not found; try /, /status, /metrics, /health/live or /health/ready";
 
     /** Protects the memory of a machine that also runs etcd. */
     private static final int MOST_CONNECTIONS = 64;
@@ -58,31 +56,14 @@ public final class ManagementServer {
     /** A page asks every second, and each new connection costs more than the answer. So its connection is kept for so long. */
     private static final Duration KEPT_FOR_PAGE = Duration.ofSeconds(30);
 
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+    private static final FiniteDuration REQUEST_TIMEOUT = FiniteDuration.apply(20, TimeUnit.SECONDS);
 
     private static final int MOST_BODY_BYTES = 4096;
 
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(1);
 
-    private static final List<HttpHeader> HEADERS = List.of(
-            RawHeader.create("Cache-Control", "no-store"), RawHeader.create("X-Content-Type-Options", "nosniff"));
-
-    /** The pages. They must not block. */
-    public record Pages(
-            Health live,
-            Health ready,
-            Supplier<CompletionStage<String>> metrics,
-            Supplier<String> status,
-            LongFunction<String> view) {
-        public static Pages of(Liveness liveness, Readiness readiness, Metrics metrics, Status status) {
-            return new Pages(
-                    liveness,
-                    readiness,
-                    () -> readiness.check().thenApply(ready -> metrics.text(ready.holds(), readiness.leads())),
-                    status::toJson,
-                    status::viewJson);
-        }
-    }
+    /** What the server shows. */
+    public record Pages(Liveness liveness, Readiness readiness, Metrics metrics, Status status) {}
 
     private final ActorSystem<?> system;
     private final Pages pages;
@@ -135,13 +116,9 @@ public final class ManagementServer {
         return settings.withServerHeader(Optional.empty())
                 .withMaxConnections(MOST_CONNECTIONS)
                 .withTimeouts(settings.getTimeouts()
-                        .withRequestTimeout(scala(REQUEST_TIMEOUT))
-                        .withIdleTimeout(scala(REQUEST_TIMEOUT)))
+                        .withRequestTimeout(REQUEST_TIMEOUT)
+                        .withIdleTimeout(REQUEST_TIMEOUT))
                 .withParserSettings(settings.getParserSettings().withMaxContentLength(MOST_BODY_BYTES));
-    }
-
-    private static FiniteDuration scala(Duration duration) {
-        return FiniteDuration.fromNanos(duration.toNanos());
     }
 
     private static String cannotListen(InetSocketAddress address, Throwable failure) {
@@ -169,33 +146,27 @@ public final class ManagementServer {
     private CompletionStage<HttpResponse> handle(HttpRequest request) {
         request.discardEntityBytes(system);
         if (!isMeantForThisServer(request)) {
-            return done(text(StatusCodes.MISDIRECTED_REQUEST, "use localhost or an IP address as the host name"));
+            return completedFuture(text(421, "use localhost or an IP address as the host name"));
         }
         if (!request.method().equals(HttpMethods.GET) && !request.method().equals(HttpMethods.HEAD)) {
-            return done(text(StatusCodes.METHOD_NOT_ALLOWED, "read only: GET or HEAD")
-                    .addHeader(RawHeader.create("Allow", "GET, HEAD")));
+            return completedFuture(
+                    text(405, "read only: GET or HEAD").addHeader(RawHeader.create("Allow", "GET, HEAD")));
         }
-        try {
-            return route(request).exceptionally(ManagementServer::broken);
-        } catch (RuntimeException e) {
-            return done(broken(e));
-        }
+        return completedFuture(request).thenCompose(this::route).exceptionally(failure -> {
+            log.error("unexpected error while answering a request", failure);
+            return text(500, "unexpected error; see the log of etcd-aws");
+        });
     }
 
     private CompletionStage<HttpResponse> route(HttpRequest request) {
         String path = request.getUri().path();
         return switch (path) {
-            case VIEW -> done(json(StatusCodes.OK, pages.view().apply(View.after(request))));
-            case "/status" -> done(json(StatusCodes.OK, pages.status().get()));
-            case "/metrics" -> pages.metrics().get().thenApply(text -> answer(StatusCodes.OK, METRICS, text));
-            case "/health/live" -> pages.live().check().thenApply(ManagementServer::health);
-            case "/health/ready" -> pages.ready().check().thenApply(ManagementServer::health);
-            default ->
-                done(Page.file(path.substring(1))
-                        .map(file -> file.addHeaders(HEADERS))
-                        .orElseGet(() -> text(
-                                StatusCodes.NOT_FOUND,
-                                "not found; try /, /status, /metrics, /health/live or /health/ready")));
+            case VIEW -> completedFuture(json(200, pages.status().viewJson(View.after(request))));
+            case "/status" -> completedFuture(json(200, pages.status().toJson()));
+            case "/metrics" -> pages.readiness().problems().thenApply(problems -> metrics(problems.isEmpty()));
+            case "/health/live" -> completedFuture(health(pages.liveness().problems()));
+            case "/health/ready" -> pages.readiness().problems().thenApply(ManagementServer::health);
+            default -> completedFuture(Responses.file(path.substring(1)).orElseGet(() -> text(404, NOT_FOUND)));
         };
     }
 
@@ -207,34 +178,15 @@ public final class ManagementServer {
                 || host.address().equalsIgnoreCase("localhost");
     }
 
-    private static HttpResponse health(Verdict verdict) {
+    private HttpResponse metrics(boolean ready) {
+        boolean leads = pages.readiness().leads();
+        return Responses.of(200, METRICS, pages.metrics().text(ready, leads));
+    }
+
+    private static HttpResponse health(List<String> problems) {
         JsonObject json = new JsonObject();
-        json.addProperty("ok", verdict.holds());
-        json.add("problems", MembersJson.texts(verdict.problems()));
-        return json(verdict.holds() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, json + "\n");
-    }
-
-    private static HttpResponse json(StatusCode status, String json) {
-        return answer(status, ContentTypes.APPLICATION_JSON, json);
-    }
-
-    private static HttpResponse broken(Throwable failure) {
-        log.error("unexpected error while answering a request", failure);
-        return text(StatusCodes.INTERNAL_SERVER_ERROR, "unexpected error; see the log of etcd-aws");
-    }
-
-    private static HttpResponse text(StatusCode status, String line) {
-        return answer(status, ContentTypes.TEXT_PLAIN_UTF8, line + "\n");
-    }
-
-    private static HttpResponse answer(StatusCode status, ContentType type, String body) {
-        return HttpResponse.create()
-                .withStatus(status)
-                .addHeaders(HEADERS)
-                .withEntity(HttpEntities.create(type, ByteString.fromString(body)));
-    }
-
-    private static CompletionStage<HttpResponse> done(HttpResponse response) {
-        return CompletableFuture.completedFuture(response);
+        json.addProperty("ok", problems.isEmpty());
+        json.add("problems", Json.tree(problems));
+        return json(problems.isEmpty() ? 200 : 503, json + "\n");
     }
 }

@@ -28,15 +28,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The metrics for Prometheus. Gauges are computed from the last observation at each scrape. Thread-safe. */
@@ -63,7 +61,7 @@ public final class Metrics implements RoundListener {
 
     private volatile Instant convergedAt;
     private volatile Optional<Observation> seen = Optional.empty();
-    private volatile Set<Condition.Kind> conditions = Set.of();
+    private volatile List<Condition> conditions = List.of();
     private volatile Optional<Backups> backups = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
     private volatile boolean ready;
@@ -112,22 +110,9 @@ public final class Metrics implements RoundListener {
                 "since_converged_seconds",
                 "Seconds since the members last matched the group, or since the start.",
                 at -> at.call(seconds(Duration.between(convergedAt, clock.instant()))));
-        gauge(
-                "members",
-                "Members of the cluster by role and state.",
-                at -> members().forEach((labels, count) -> at.call(count, labels.role(), labels.state())),
-                "role",
-                "state");
-        gauge(
-                "peers",
-                "Probed etcds, including this node's, by what they answered.",
-                at -> peers().forEach((state, count) -> at.call(count, state)),
-                "seen");
-        gauge(
-                "condition",
-                "Whether a condition needs attention (1) or not (0).",
-                at -> Stream.of(Condition.Kind.values()).forEach(kind -> at.call(holds(kind) ? 1 : 0, lowerCase(kind))),
-                "kind");
+        gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
+        gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
+        gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
         gauge(
                 "last_snapshot_timestamp_seconds",
                 "When the newest good snapshot was taken, in seconds since 1970.",
@@ -163,15 +148,8 @@ public final class Metrics implements RoundListener {
         }
         if (round.observation().isPresent()) {
             seen = round.observation();
-            conditions = round.conditions().stream().map(Condition::kind).collect(Collectors.toUnmodifiableSet());
+            conditions = round.conditions();
         }
-    }
-
-    private boolean holds(Condition.Kind kind) {
-        return conditions.contains(kind)
-                || backups.flatMap(Backups::condition)
-                        .filter(condition -> condition.kind() == kind)
-                        .isPresent();
     }
 
     private static String result(Round round) {
@@ -203,7 +181,6 @@ public final class Metrics implements RoundListener {
         awsCalls.labelValues(action, outcome).inc();
     }
 
-    /** Updates the state of the backups. */
     public void backups(Backups known) {
         backups = Optional.of(known);
     }
@@ -225,40 +202,36 @@ public final class Metrics implements RoundListener {
         return text.toString(StandardCharsets.UTF_8);
     }
 
-    private record MemberLabels(String role, String state) {}
-
-    private Map<MemberLabels, Integer> members() {
-        Map<MemberLabels, Integer> counts = new LinkedHashMap<>();
+    private void countMembers(GaugeWithCallback.Callback gauge) {
+        List<List<String>> members = seen.flatMap(SeenCluster::in).map(SeenCluster::view).stream()
+                .flatMap(view -> view.members().stream().map(member -> labels(member, view)))
+                .toList();
         for (String role : List.of("voter", "learner")) {
             for (String state : List.of("healthy", "unhealthy", "unstarted")) {
-                counts.put(new MemberLabels(role, state), 0);
+                gauge.call(Collections.frequency(members, List.of(role, state)), role, state);
             }
         }
-        seen.flatMap(SeenCluster::in)
-                .map(SeenCluster::view)
-                .ifPresent(view ->
-                        view.members().forEach(member -> counts.merge(labels(member, view), 1, Integer::sum)));
-        return counts;
     }
 
-    private static MemberLabels labels(Member member, ClusterView view) {
+    private static List<String> labels(Member member, ClusterView view) {
         String unhealthy = member.started() ? "unhealthy" : "unstarted";
-        return new MemberLabels(member.voter() ? "voter" : "learner", view.healthy(member) ? "healthy" : unhealthy);
+        return List.of(member.voter() ? "voter" : "learner", view.healthy(member) ? "healthy" : unhealthy);
     }
 
-    private Map<String, Integer> peers() {
+    private void countPeers(GaugeWithCallback.Callback gauge) {
         Map<String, Integer> counts = new TreeMap<>();
         SEEN.forEach(state -> counts.put(state, 0));
-        seen.map(Observation::peers)
-                .ifPresent(peers -> peers.values().forEach(state -> counts.merge(seen(state), 1, Integer::sum)));
-        return counts;
+        for (PeerState state : seen.map(Observation::peers).orElse(Map.of()).values()) {
+            counts.merge(Json.kind(state).replace('-', '_'), 1, Integer::sum);
+        }
+        counts.forEach((state, count) -> gauge.call(count, state));
     }
 
-    private static String seen(PeerState state) {
-        return state.getClass()
-                .getSimpleName()
-                .replaceAll("(?<=[a-z])(?=[A-Z])", "_")
-                .toLowerCase(Locale.ROOT);
+    private void reportConditions(GaugeWithCallback.Callback gauge) {
+        List<Condition.Kind> found = Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream())
+                .map(Condition::kind)
+                .toList();
+        Stream.of(Condition.Kind.values()).forEach(kind -> gauge.call(found.contains(kind) ? 1 : 0, lowerCase(kind)));
     }
 
     private Map<String, Long> expiries() {

@@ -8,8 +8,6 @@ import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerState.Forming;
-import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.reconcile.MembersJson;
 import java.time.Instant;
@@ -65,8 +63,7 @@ public final class ObservationJson {
         json.addProperty("id", instance.id().value());
         instance.address().ifPresent(address -> json.addProperty("address", address.host()));
         instance.lifecycle().ifPresent(state -> json.addProperty("lifecycleState", state.apiName()));
-        json.addProperty(
-                "state", instance.state().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        json.addProperty("state", Json.name(instance.state()));
         json.addProperty("zone", instance.zone());
         json.addProperty("expected", instance.expected());
         return json;
@@ -77,19 +74,13 @@ public final class ObservationJson {
         json.addProperty("address", address.host());
         json.addProperty("state", state.getClass().getSimpleName());
         json.addProperty("detail", state.describe());
+        state.toldCluster().ifPresent(cluster -> json.addProperty("cluster", cluster.toString()));
         if (state instanceof Serving serving) {
-            json.addProperty("cluster", serving.cluster().toString());
             json.addProperty("version", serving.version());
             json.addProperty("clusterVersion", serving.clusterVersion());
             json.addProperty("healthy", serving.healthy());
-            json.add("members", MembersJson.of(serving.members()));
-        } else if (state instanceof Forming forming) {
-            json.addProperty("cluster", forming.cluster().toString());
-            json.add("members", MembersJson.of(forming.members()));
-        } else if (state instanceof HoldsData data) {
-            json.addProperty("cluster", data.cluster().toString());
-            json.add("members", MembersJson.of(data.members()));
         }
+        state.toldCluster().ifPresent(cluster -> json.add("members", MembersJson.of(state.toldMembers())));
         return json;
     }
 }

@@ -1,5 +1,8 @@
 package io.etcdaws.management;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.TransferLeadership;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers {@code /health/ready}.
@@ -30,25 +34,19 @@ import java.util.function.Supplier;
  * ready if the last round saw a cluster with quorum and the peers file exists. A failed round does not change readiness, because
  * etcd works without AWS.
  */
-public final class Readiness implements Health, RoundListener {
+public final class Readiness implements RoundListener {
     /** How long the result of a probe is reused. */
     static final Duration REUSED_FOR = Duration.ofSeconds(1);
 
-    private record LastRound(Instant nextAt, Observation observation, Optional<Decision> decision) {
-        private Optional<SeenCluster> cluster() {
-            return SeenCluster.in(observation);
-        }
-    }
-
-    private record Look(Instant at, CompletionStage<PeerState> state) {}
+    private record Probe(Instant at, CompletableFuture<PeerState> state) {}
 
     private final MonotonicClock clock;
-    private final Duration latest;
+    private final Liveness rounds;
     private final Optional<OwnEtcd> etcd;
     private final Supplier<CompletionStage<Boolean>> peersFilePresent;
-    private volatile Optional<LastRound> lastRound = Optional.empty();
+    private volatile Optional<Round> observed = Optional.empty();
     private volatile boolean leads;
-    private Optional<Look> last = Optional.empty();
+    private @Nullable Probe last;
 
     private Readiness(
             MonotonicClock clock,
@@ -56,7 +54,7 @@ public final class Readiness implements Health, RoundListener {
             Optional<OwnEtcd> etcd,
             Supplier<CompletionStage<Boolean>> peersFilePresent) {
         this.clock = clock;
-        this.latest = latest;
+        this.rounds = new Liveness(clock, latest);
         this.etcd = etcd;
         this.peersFilePresent = peersFilePresent;
     }
@@ -68,21 +66,13 @@ public final class Readiness implements Health, RoundListener {
      * @param etcd never called twice at once
      */
     public static Readiness ofMember(MonotonicClock clock, Duration latest, OwnEtcd etcd) {
-        return new Readiness(clock, latest, Optional.of(etcd), () -> CompletableFuture.completedFuture(true));
+        return new Readiness(clock, latest, Optional.of(etcd), () -> completedFuture(true));
     }
 
-    /**
-     * The readiness of a proxy.
-     *
-     * @param latest how late the next round may end
-     */
+    /** The same for a proxy. */
     public static Readiness ofProxy(
             MonotonicClock clock, Duration latest, Supplier<CompletionStage<Boolean>> peersFilePresent) {
         return new Readiness(clock, latest, Optional.empty(), peersFilePresent);
-    }
-
-    private static Instant nextAt(Round round) {
-        return round.endedAt().plus(round.nextIn());
     }
 
     public boolean leads() {
@@ -91,49 +81,47 @@ public final class Readiness implements Health, RoundListener {
 
     @Override
     public void ended(Round round) {
-        lastRound = round.observation()
-                .map(seen -> new LastRound(nextAt(round), seen, round.decision()))
-                .or(() ->
-                        lastRound.map(before -> new LastRound(nextAt(round), before.observation(), before.decision())));
-    }
-
-    @Override
-    public CompletionStage<Verdict> check() {
-        Optional<LastRound> known = lastRound;
-        if (known.isEmpty()) {
-            return CompletableFuture.completedFuture(new Verdict(List.of("no round has finished yet")));
+        rounds.ended(round);
+        if (round.observation().isPresent()) {
+            observed = Optional.of(round);
         }
-        return (etcd.isPresent() ? member(known.get(), etcd.get()) : proxy(known.get()))
-                .exceptionally(failure -> new Verdict(List.of("unexpected error: " + failure)));
     }
 
-    private CompletionStage<Verdict> member(LastRound known, OwnEtcd own) {
-        List<String> problems = new ArrayList<>(Health.late(known.nextAt(), clock, latest));
-        leaving(known).ifPresent(problems::add);
-        return look(known, own).thenApply(state -> {
+    /** Why this node is not ready, in one sentence each. Does not block and never fails. Thread-safe. */
+    CompletionStage<List<String>> problems() {
+        return observed.map(this::problems)
+                .orElse(completedFuture(List.of("no round has finished yet")))
+                .exceptionally(failure -> List.of("unexpected error: " + failure));
+    }
+
+    private CompletionStage<List<String>> problems(Round round) {
+        Observation seen = round.observation().orElseThrow();
+        List<String> problems = new ArrayList<>(rounds.problems());
+        if (etcd.isEmpty()) {
+            return checkProxy(seen, problems);
+        }
+        leaving(seen, round.decision()).ifPresent(problems::add);
+        return probe(etcd.get(), seen.self().address()).thenApply(state -> {
             leads = state instanceof Serving serving && serving.leads();
-            ofEtcd(state, known).ifPresent(problems::add);
-            return new Verdict(problems);
+            checkEtcd(state, seen).ifPresent(problems::add);
+            return problems;
         });
     }
 
-    private CompletionStage<Verdict> proxy(LastRound known) {
-        List<String> problems = new ArrayList<>(Health.late(known.nextAt(), clock, latest));
-        if (known.cluster().filter(SeenCluster::quorate).isEmpty()) {
-            problems.add("no cluster had quorum at "
-                    + clock.toWallClock(known.observation().now()));
+    private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {
+        if (SeenCluster.in(seen).filter(SeenCluster::quorate).isEmpty()) {
+            problems.add("no cluster had quorum at " + clock.toWallClock(seen.now()));
         }
         return peersFilePresent.get().thenApply(present -> {
             if (!present) {
                 problems.add("the peers file does not exist");
             }
-            return new Verdict(problems);
+            return problems;
         });
     }
 
     /** An at-risk node that only transfers its leadership is not leaving. */
-    private static Optional<String> leaving(LastRound known) {
-        Observation seen = known.observation();
+    private static Optional<String> leaving(Observation seen, Optional<Decision> made) {
         Optional<String> lifecycle = seen.group()
                 .find(seen.self().id())
                 .flatMap(self -> self.lifecycle())
@@ -143,44 +131,32 @@ public final class Readiness implements Health, RoundListener {
                 .notice()
                 .filter(it -> it.kind() != Notice.Kind.AT_RISK)
                 .map(Notice::detail);
-        Optional<String> decided = known.decision()
-                .filter(decision -> !(decision instanceof TransferLeadership))
+        Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule() == Rule.LEAVE_CLUSTER)
                 .map(reason -> reason.why());
         return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
     }
 
-    private synchronized CompletionStage<PeerState> look(LastRound known, OwnEtcd own) {
+    private synchronized CompletionStage<PeerState> probe(OwnEtcd own, Address self) {
         Instant now = clock.instant();
-        boolean fresh = last.filter(it -> !it.state().toCompletableFuture().isDone()
-                        || Duration.between(it.at(), now).compareTo(REUSED_FOR) < 0)
-                .isPresent();
-        if (!fresh) {
-            last = Optional.of(new Look(now, probe(known, own)));
+        if (last == null || (last.state().isDone() && !now.isBefore(last.at().plus(REUSED_FOR)))) {
+            CompletableFuture<PeerState> state = completedFuture(self).thenCompose(own::probe);
+            last = new Probe(
+                    now, state.exceptionally(failure -> new Silent("unexpected error: " + failure.getCause())));
         }
-        return last.orElseThrow().state();
-    }
-
-    private static CompletionStage<PeerState> probe(LastRound known, OwnEtcd own) {
-        try {
-            return own.probe(known.observation().self().address())
-                    .exceptionally(failure -> new Silent("unexpected error: " + failure));
-        } catch (RuntimeException e) {
-            return CompletableFuture.completedFuture(new Silent("unexpected error: " + e));
-        }
+        return last.state();
     }
 
     /** Quorum comes from this fresh probe; which cluster this node belongs to comes from the last round. */
-    private Optional<String> ofEtcd(PeerState state, LastRound known) {
+    private Optional<String> checkEtcd(PeerState state, Observation seen) {
         String says = "this node " + state.describe();
         if (!(state instanceof Serving serving) || !serving.healthy() || serving.learner()) {
             return Optional.of(says);
         }
-        Optional<ClusterId> ours = known.cluster().map(seen -> seen.view().id());
+        Optional<ClusterId> ours = SeenCluster.in(seen).map(it -> it.view().id());
         if (ours.isEmpty()) {
-            return Optional.of(says + ", but no single cluster was seen at "
-                    + clock.toWallClock(known.observation().now()));
+            return Optional.of(says + ", but no single cluster was seen at " + clock.toWallClock(seen.now()));
         }
         return ours.get().equals(serving.cluster())
                 ? Optional.empty()

@@ -8,79 +8,30 @@ import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy.Role;
+import io.etcdaws.membership.Reason;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.view.Problem;
 import io.etcdaws.view.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The last observation and decision, and the history. Thread-safe. */
 public final class Status implements RoundListener {
     /** The length of each history. */
     static final int MOST = 50;
 
-    /** A round in the history. */
-    record Past(
-            long number,
-            Instant startedAt,
-            long tookMillis,
-            String rule,
-            String decision,
-            String why,
-            String result,
-            boolean failed,
-            boolean converged) {
-        private static Past of(Round round) {
-            return new Past(
-                    round.number(),
-                    round.startedAt(),
-                    round.took().toMillis(),
-                    round.decision().map(it -> it.reason().rule().toString()).orElse(""),
-                    round.decision().map(Decision::summary).orElse(""),
-                    round.decision().map(it -> it.reason().why()).orElse(""),
-                    round.result(),
-                    round.failed(),
-                    round.converged());
-        }
-
-        private Past startingAt(Instant other) {
-            return new Past(number, other, tookMillis, rule, decision, why, result, failed, converged);
-        }
-    }
-
-    /**
-     * What the page shows of the status.
-     *
-     * @param observation the last one that succeeded
-     * @param seenAt its time by the machine's clock
-     * @param decision the decision on that observation
-     * @param conditions those of the observation, and of the backups
-     * @param quota how large etcd's databases may become, in bytes
-     * @param expiry when the certificate of the etcd at an address expires
-     * @param problem why the new configuration is invalid, if it is
-     */
-    record Snapshot(
-            Optional<Round> round,
-            Optional<Observation> observation,
-            Optional<Instant> seenAt,
-            Optional<Decision> decision,
-            List<Condition> conditions,
-            OptionalLong quota,
-            Function<Address, Optional<Instant>> expiry,
-            Optional<String> problem) {
-        Optional<Notice> notice() {
-            return observation.flatMap(seen -> seen.continuity().notice());
-        }
-    }
+    /** A round in the history. It does not keep the observation, which is large. */
+    private record Past(Instant startedAt, JsonObject json) {}
 
     private final MonotonicClock clock;
     private final String version;
@@ -90,9 +41,7 @@ public final class Status implements RoundListener {
     private final Deque<Audit> changes = new ArrayDeque<>();
     private final Timeline timeline;
     private Optional<Round> last = Optional.empty();
-    private Optional<Observation> observation = Optional.empty();
-    private Optional<Decision> decision = Optional.empty();
-    private List<Condition> conditions = List.of();
+    private Optional<Round> observed = Optional.empty();
     private Optional<Backups> backups = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
     private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
@@ -114,11 +63,9 @@ public final class Status implements RoundListener {
     public synchronized void ended(Round round) {
         last = Optional.of(round);
         if (round.observation().isPresent()) {
-            observation = round.observation();
-            decision = round.decision();
-            conditions = round.conditions();
+            observed = last;
         }
-        remember(history, Past.of(round));
+        remember(history, summarize(round));
         timeline.ended(round, clock.toWallClock(clock.instant()));
         shown = Optional.empty();
     }
@@ -134,7 +81,6 @@ public final class Status implements RoundListener {
         problem = found;
     }
 
-    /** Updates the state of the backups. */
     public synchronized void backups(Backups known) {
         backups = Optional.of(known);
         timeline.backups(known, clock.toWallClock(clock.instant()));
@@ -157,27 +103,50 @@ public final class Status implements RoundListener {
         }
     }
 
-    private Snapshot snapshot() {
-        return new Snapshot(
-                last,
-                observation,
-                observation.map(seen -> clock.toWallClock(seen.now())),
-                decision,
-                Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream())
-                        .toList(),
-                quota,
-                expiry,
-                problem);
+    /** Those of the last observation, and of the backups. */
+    private List<Condition> conditions() {
+        List<Condition> conditions =
+                new ArrayList<>(observed.map(Round::conditions).orElse(List.of()));
+        backups.flatMap(Backups::condition).ifPresent(conditions::add);
+        return conditions;
     }
 
-    /**
-     * What the page shows.
-     *
-     * @param after the last event that the page has
-     */
+    /** What the page shows, with the events after the one that has this id. */
     synchronized View view(long after) {
-        return NodeView.of(
-                snapshot(), startedAt.toEpochMilli(), timeline.answer(), timeline.since(), timeline.after(after));
+        Optional<Observation> seen = observed.flatMap(Round::observation);
+        return new View(
+                seen.map(NodeView::title).orElse("etcd-aws"),
+                startedAt.toEpochMilli(),
+                seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
+                timeline.headline(),
+                timeline.since().toEpochMilli(),
+                observed.flatMap(Round::decision).map(NodeView::detail).orElse("The first round is not finished yet."),
+                problems(),
+                seen.map(it -> Cards.of(it, quota, expiry)).orElse(List.of()),
+                timeline.after(after));
+    }
+
+    /** The worst first. */
+    private List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        conditions().forEach(it -> problems.add(new Problem(it.message(), it.wayOut())));
+        observed.flatMap(Round::decision)
+                .filter(decision -> NodeView.needsHelp(decision, timeline.headline()))
+                .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.wayOut())));
+        // After a failed round, this may no longer be true.
+        last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
+        last.filter(round -> round.failed() && round.decision().isEmpty())
+                .ifPresent(it -> problems.add(new Problem("the last round failed: " + it.result(), "etcd-aws doctor")));
+        problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
+                .ifPresent(text -> problems.add(new Problem(text, "correct it")));
+        notice().map(it -> "this instance is terminating: " + it.detail())
+                .ifPresent(text -> problems.add(new Problem(text, "nothing to do: its replacement joins by itself")));
+        return problems;
+    }
+
+    private Optional<Notice> notice() {
+        return observed.flatMap(Round::observation)
+                .flatMap(seen -> seen.continuity().notice());
     }
 
     /** The same as JSON. Pages ask each second, so the answer is only made once per round. */
@@ -189,7 +158,6 @@ public final class Status implements RoundListener {
     }
 
     public synchronized String toJson() {
-        Snapshot seen = snapshot();
         Instant now = clock.toWallClock(clock.instant());
         JsonObject json = new JsonObject();
         json.addProperty("now", now.toString());
@@ -197,14 +165,14 @@ public final class Status implements RoundListener {
         json.addProperty("version", version);
         json.addProperty("role", Json.name(role));
         problem.ifPresent(it -> json.addProperty("configurationProblem", it));
-        last.ifPresent(it -> json.add("round", round(it)));
-        decision.ifPresent(it -> json.add("decision", DecisionJson.of(it)));
-        seen.notice().ifPresent(it -> json.add("notice", Json.tree(it)));
-        json.add("conditions", Json.tree(seen.conditions()));
-        observation.ifPresent(it ->
-                json.add("observation", ObservationJson.of(it, seen.seenAt().orElseThrow())));
+        last.ifPresent(it -> json.add("round", lastRound(it)));
+        observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
+        notice().ifPresent(it -> json.add("notice", Json.tree(it)));
+        json.add("conditions", Json.tree(conditions()));
+        observed.flatMap(Round::observation)
+                .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
-        json.add("history", Json.tree(history.stream().map(this::told).toList()));
+        json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
         json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
         return Json.text(json);
     }
@@ -219,16 +187,32 @@ public final class Status implements RoundListener {
         return json;
     }
 
-    private JsonObject round(Round round) {
-        JsonObject json = Json.tree(told(Past.of(round))).getAsJsonObject();
-        json.addProperty(
-                "nextAt",
-                clock.toWallClock(round.endedAt().plus(round.nextIn())).toString());
+    private JsonObject lastRound(Round round) {
+        JsonObject json = withStart(history.getFirst());
+        Instant nextAt = round.endedAt().plus(round.nextIn());
+        json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
         return json;
     }
 
-    /** The same by the machine's clock, as it is set now. */
-    private Past told(Past past) {
-        return past.startingAt(clock.toWallClock(past.startedAt()));
+    private static Past summarize(Round round) {
+        Optional<Reason> reason = round.decision().map(Decision::reason);
+        JsonObject json = new JsonObject();
+        json.addProperty("number", round.number());
+        json.addProperty("startedAt", ""); // see withStart
+        json.addProperty("tookMillis", round.took().toMillis());
+        json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
+        json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
+        json.addProperty("why", reason.map(Reason::why).orElse(""));
+        json.addProperty("result", round.result());
+        json.addProperty("failed", round.failed());
+        json.addProperty("converged", round.converged());
+        return new Past(round.startedAt(), json);
+    }
+
+    /** Uses the machine's clock as it is set now. */
+    private JsonObject withStart(Past past) {
+        JsonObject json = past.json().deepCopy();
+        json.addProperty("startedAt", clock.toWallClock(past.startedAt()).toString());
+        return json;
     }
 }

@@ -7,12 +7,12 @@ import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.Round;
-import io.etcdaws.view.Answer;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Event;
 import io.etcdaws.view.Event.Topic;
+import io.etcdaws.view.Headline;
 import io.etcdaws.view.Journal;
-import io.etcdaws.view.Mood;
+import io.etcdaws.view.Severity;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ final class Timeline {
     private List<Condition> ofBackups = List.of();
     private Optional<SnapshotId> snapshot = Optional.empty();
     private String decision = "";
-    private Answer answer = new Answer(Mood.BUSY, "Not known yet");
+    private Headline headline = new Headline(Severity.BUSY, "Not known yet");
     private Instant since;
     private Optional<Instant> unknownSince = Optional.empty();
 
@@ -44,20 +44,16 @@ final class Timeline {
     }
 
     /** The cluster's health. It is unknown after a failed round. */
-    Answer answer() {
-        return unknownSince.isEmpty() ? answer : new Answer(Mood.BUSY, "Unknown: the last round failed");
+    Headline headline() {
+        return unknownSince.isEmpty() ? headline : new Headline(Severity.BUSY, "Unknown: the last round failed");
     }
 
-    /** Since when the answer has been the same. */
+    /** Since when the headline has been the same. */
     Instant since() {
         return unknownSince.orElse(since);
     }
 
-    /**
-     * Compares a round with the one before.
-     *
-     * @param now by the machine's clock
-     */
+    /** Compares a round with the one before. All times are by the machine's clock. */
     void ended(Round round, Instant now) {
         round.observation().ifPresent(seen -> observed(seen, now));
         boolean known = round.observation().isPresent() || !round.failed();
@@ -73,12 +69,13 @@ final class Timeline {
     private void observed(Observation seen, Instant now) {
         List<Card> shown = Cards.of(seen, OptionalLong.empty(), address -> Optional.empty());
         followCards(shown, now);
-        Answer current = NodeView.answer(seen);
-        if (!answer.equals(current)) {
-            answer = current;
+        Headline current = NodeView.headline(seen);
+        if (!headline.equals(current)) {
+            headline = current;
             since = now;
             List<String> evidence = shown.stream().map(Timeline::state).toList();
-            journal.add(now, current.mood() == Mood.BAD ? Topic.ALERT : Topic.ETCD, current.text(), "", evidence);
+            journal.add(
+                    now, current.severity() == Severity.BAD ? Topic.ALERT : Topic.ETCD, current.text(), "", evidence);
         }
     }
 
@@ -156,34 +153,24 @@ final class Timeline {
     }
 
     private void followConditions(List<Condition> before, List<Condition> found, Instant now) {
-        found.stream().filter(condition -> !before.contains(condition)).forEach(condition -> alert(condition, now));
+        found.stream()
+                .filter(it -> !before.contains(it))
+                .forEach(it -> add(now, Topic.ALERT, it.message(), "To fix: " + it.wayOut()));
         before.stream()
-                .filter(condition -> !found.contains(condition))
-                .forEach(condition ->
-                        add(now, Topic.ALERT, "solved: " + condition.message(), "this round no longer found it"));
-    }
-
-    private void alert(Condition condition, Instant now) {
-        add(now, Topic.ALERT, condition.message(), "To fix: " + condition.wayOut());
+                .filter(it -> !found.contains(it))
+                .forEach(it -> add(now, Topic.ALERT, "solved: " + it.message(), "this round no longer found it"));
     }
 
     void changed(Audit audit) {
-        journal.add(
-                audit.at(),
-                Topic.ETCD,
-                audit.change() + ": " + audit.outcome().detail(),
-                audit.reason().rule().toString(),
-                evidence(audit.reason()));
+        String text = audit.change() + ": " + audit.outcome().detail();
+        journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
     }
 
     void backups(Backups known, Instant now) {
         if (known.newest().isPresent() && !known.newest().equals(snapshot)) {
             snapshot = known.newest();
-            add(
-                    now,
-                    Topic.BACKUP,
-                    "newest snapshot: " + known.newest().get(),
-                    "saved in " + known.location().orElse(""));
+            String location = known.location().orElse("");
+            add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
         }
         List<Condition> found = known.condition().stream().toList();
         followConditions(ofBackups, found, now);

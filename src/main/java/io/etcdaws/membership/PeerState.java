@@ -11,6 +11,9 @@ public sealed interface PeerState {
     /** Describes this state for a log line, such as "does not run etcd". */
     String describe();
 
+    /** The same in a few words, for the web page. */
+    String summary();
+
     /** The cluster that the peer reports. */
     default Optional<ClusterId> toldCluster() {
         return Optional.empty();
@@ -115,6 +118,12 @@ public sealed interface PeerState {
         }
 
         @Override
+        public String summary() {
+            String health = database.noSpace() ? "refuses writes" : "healthy";
+            return healthy ? health : "has no quorum";
+        }
+
+        @Override
         public String describe() {
             return "serves cluster " + cluster + " (etcd " + version + (learner ? ", learner" : "")
                     + (leads() ? ", leader" : "") + (leader.isEmpty() ? ", sees no leader" : "")
@@ -138,6 +147,11 @@ public sealed interface PeerState {
         }
 
         @Override
+        public String summary() {
+            return "forms a new cluster";
+        }
+
+        @Override
         public String describe() {
             return "is forming cluster " + cluster + " with " + Describe.urls(members);
         }
@@ -153,6 +167,11 @@ public sealed interface PeerState {
         }
 
         @Override
+        public String summary() {
+            return "waits for a quorum";
+        }
+
+        @Override
         public String describe() {
             return "has data of cluster " + cluster + " and waits for a quorum";
         }
@@ -163,6 +182,11 @@ public sealed interface PeerState {
         @Override
         public boolean quiet() {
             return true;
+        }
+
+        @Override
+        public String summary() {
+            return "etcd is not running";
         }
 
         @Override
@@ -181,6 +205,11 @@ public sealed interface PeerState {
         static final Silent NOT_ASKED = new Silent("not asked");
 
         @Override
+        public String summary() {
+            return "does not answer";
+        }
+
+        @Override
         public String describe() {
             return equals(NOT_ASKED) ? "was not probed" : "does not answer (" + detail + ")";
         }
@@ -192,6 +221,11 @@ public sealed interface PeerState {
      * @param detail what it answered
      */
     record Rejected(String detail) implements PeerState {
+        @Override
+        public String summary() {
+            return "rejects this node";
+        }
+
         @Override
         public String describe() {
             return "does not accept this node's requests: " + detail;

@@ -1,12 +1,12 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.view.Answer;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Event;
-import io.etcdaws.view.Mood;
+import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
+import io.etcdaws.view.Severity;
 import io.etcdaws.view.View;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ final class SightView {
 
     private final long run = System.currentTimeMillis();
     private Sight sight;
-    private Answer answer = Answer.of(0, 0, 0, false);
+    private Headline headline = Headline.NO_CLUSTER;
     private Instant since = Instant.now();
     private int voters;
 
@@ -36,9 +36,9 @@ final class SightView {
         // If no node answers, nobody knows the voters. They are still the same.
         voters = now.members().isEmpty() ? voters : (int) now.voters();
         boolean full = now.nodes().stream().anyMatch(node -> node.report().full());
-        Answer next = Answer.of(voters, (int) now.serving(), now.desired(), full);
-        if (!next.equals(answer)) {
-            answer = next;
+        Headline next = Headline.of(voters, (int) now.serving(), now.desired(), full);
+        if (!next.equals(headline)) {
+            headline = next;
             since = at;
         }
     }
@@ -48,7 +48,7 @@ final class SightView {
                 "etcd-aws sandbox",
                 run,
                 System.currentTimeMillis(),
-                answer,
+                headline,
                 since.toEpochMilli(),
                 detail(),
                 problems(),
@@ -74,13 +74,14 @@ final class SightView {
 
     /** Without quorum, a decision only changes if somebody helps. */
     private List<Problem> problems() {
-        if (answer.mood() == Mood.BAD && sight.inService() == 0) {
+        if (headline.severity() == Severity.BAD && sight.inService() == 0) {
             return List.of(ALL_LOST);
         }
         Stream<Problem> ofNodes = sight.nodes().stream()
                 .map(NodeSight::report)
                 .flatMap(report -> Stream.concat(
-                        report.problems().stream(), report.wayOut().filter(it -> answer.mood() == Mood.BAD).stream()))
+                        report.problems().stream(),
+                        report.wayOut().filter(it -> headline.severity() == Severity.BAD).stream()))
                 // There is no systemd here.
                 .filter(problem -> !problem.fix().contains("systemctl"));
         return Stream.concat(sight.nodes().stream().flatMap(SightView::fault), ofNodes)
@@ -109,7 +110,7 @@ final class SightView {
                 node.instance().zone(),
                 node.member().map(MemberSight::role).orElse(sight.members().isEmpty() ? "unknown role" : "no member"),
                 health(node),
-                mood(node),
+                severity(node),
                 lost ? "lost" : lifecycle,
                 lost ? Move.LEAVING : Move.of(lifecycle),
                 facts(node));
@@ -122,7 +123,7 @@ final class SightView {
                 "",
                 stray.role(),
                 "its instance is gone",
-                Mood.BAD,
+                Severity.BAD,
                 "",
                 Move.LEAVING,
                 Map.of());
@@ -139,14 +140,14 @@ final class SightView {
         };
     }
 
-    private Mood mood(NodeSight node) {
+    private Severity severity(NodeSight node) {
         boolean mayVote = sight.members().isEmpty()
                 ? voters > 0
                 : node.member().filter(MemberSight::isVoter).isPresent();
         if (node.serves()) {
-            return hasLostQuorum() ? Mood.BUSY : Mood.GOOD;
+            return hasLostQuorum() ? Severity.BUSY : Severity.GOOD;
         }
-        return mayVote ? Mood.BAD : Mood.BUSY;
+        return mayVote ? Severity.BAD : Severity.BUSY;
     }
 
     private boolean hasLostQuorum() {

@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import io.etcdaws.view.Page;
+import io.etcdaws.view.Responses;
 import io.etcdaws.view.View;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -103,8 +103,8 @@ final class Web {
 
     private static HttpResponse file(String name) {
         return OWN_FILES.contains(name)
-                ? Page.file(Web.class, name)
-                : Page.file(name).orElseGet(() -> text(404, "not found"));
+                ? Responses.file(Web.class, name)
+                : Responses.file(name).orElseGet(() -> text(404, "not found"));
     }
 
     private HttpResponse view(long after) {

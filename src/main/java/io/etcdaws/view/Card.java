@@ -1,5 +1,6 @@
 package io.etcdaws.view;
 
+import com.google.gson.annotations.SerializedName;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -21,7 +22,7 @@ public record Card(
         String zone,
         String role,
         String health,
-        Mood mood,
+        @SerializedName("mood") Severity severity,
         String lifecycle,
         Move move,
         Map<String, String> facts) {

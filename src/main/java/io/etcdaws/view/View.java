@@ -3,6 +3,7 @@ package io.etcdaws.view;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -13,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param title whose page it is
  * @param run identifies the run of the program; each run counts its events from 1
  * @param checkedAt when the cluster was last looked at, or 0
- * @param since when the answer became true
+ * @param since when the headline became true
  * @param detail what happens now
  * @param events those that the page does not have yet, the oldest first
  */
@@ -21,7 +22,7 @@ public record View(
         String title,
         long run,
         long checkedAt,
-        Answer answer,
+        @SerializedName("answer") Headline headline,
         long since,
         String detail,
         List<Problem> problems,

@@ -1,6 +1,7 @@
 package io.etcdaws.management;
 
 import static io.etcdaws.Samples.T0;
+import static io.etcdaws.management.SampleRounds.failed;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,7 +34,7 @@ class LivenessTest {
     @Test
     void isLiveUntilTheNextRoundIsOverdue() {
         liveness.began(T0);
-        liveness.ended(Sights.failed(1));
+        liveness.ended(failed(1));
         clock.forward(Duration.ofSeconds(32).plusMinutes(5));
         assertTrue(lives());
         clock.forward(Duration.ofSeconds(1));
@@ -41,6 +42,6 @@ class LivenessTest {
     }
 
     private boolean lives() {
-        return liveness.check().toCompletableFuture().join().holds();
+        return liveness.problems().isEmpty();
     }
 }

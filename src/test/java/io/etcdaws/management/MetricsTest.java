@@ -1,16 +1,23 @@
 package io.etcdaws.management;
 
+import static io.etcdaws.management.SampleRounds.ONE_ZONE;
+import static io.etcdaws.management.SampleRounds.audit;
+import static io.etcdaws.management.SampleRounds.converged;
+import static io.etcdaws.management.SampleRounds.failed;
+import static io.etcdaws.management.SampleRounds.healthy;
+import static io.etcdaws.management.SampleRounds.reason;
+import static io.etcdaws.management.SampleRounds.refused;
+import static io.etcdaws.management.SampleRounds.round;
+import static io.etcdaws.management.SampleRounds.withPeers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
-import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.Credentials.Expiry;
-import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Observation;
@@ -20,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
@@ -43,12 +49,11 @@ class MetricsTest {
 
     @Test
     void countsRoundsByResultAndDecisionsByRule() {
-        metrics.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        metrics.ended(Sights.round(2, Sights.healthy(), Sights.refusal()));
-        metrics.ended(Sights.round(
-                3, Sights.healthy(), new Wait("a while", Until.TIME_PASSES, "", Sights.reason(Rule.JOIN_CLUSTER))));
-        metrics.ended(Sights.failed(4));
-        metrics.ended(Sights.failed(5));
+        metrics.ended(converged(healthy()));
+        metrics.ended(refused(healthy()));
+        metrics.ended(round(healthy(), new Wait("a while", Until.TIME_PASSES, "", reason(Rule.JOIN_CLUSTER))));
+        metrics.ended(failed(4));
+        metrics.ended(failed(5));
         Map<String, Double> samples = scrape();
         assertEquals(1, samples.get("etcd_aws_rounds_total{result=\"converged\"}"));
         assertEquals(1, samples.get("etcd_aws_rounds_total{result=\"refused\"}"));
@@ -63,7 +68,7 @@ class MetricsTest {
 
     @Test
     void countsMembersAndPeersAsTheLastObservationSawThem() {
-        metrics.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
+        metrics.ended(converged(healthy()));
         Map<String, Double> samples = scrape();
         assertEquals(2, samples.get("etcd_aws_members{role=\"voter\",state=\"healthy\"}"));
         assertEquals(1, samples.get("etcd_aws_members{role=\"voter\",state=\"unhealthy\"}"));
@@ -71,23 +76,17 @@ class MetricsTest {
         assertEquals(2, samples.get("etcd_aws_peers{seen=\"serving\"}"));
         assertEquals(1, samples.get("etcd_aws_peers{seen=\"silent\"}"));
         assertEquals(1, samples.get("etcd_aws_peers{seen=\"not_serving\"}"));
-        metrics.ended(Sights.failed(2));
+        metrics.ended(failed(2));
         assertEquals(1, scrape().get("etcd_aws_peers{seen=\"silent\"}"));
     }
 
     @Test
     void dropsStaleSeries() {
         metrics.certificates(List.of(new Expiry("/etc/old.pem", Instant.ofEpochSecond(7))));
-        metrics.ended(Sights.round(
-                1,
-                Sights.healthy(),
-                Sights.converged(),
-                new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two"),
-                new Condition(Condition.Kind.FEW_ZONES, "the same", "use two")));
+        metrics.ended(converged(healthy(), ONE_ZONE, ONE_ZONE));
         assertEquals(1, scrape().get("etcd_aws_condition{kind=\"few_zones\"}"));
-        Observation alone = Sights.observation(
-                "InService", Optional.empty(), Map.of(Samples.address(1), new PeerState.NotServing()));
-        metrics.ended(Sights.round(2, alone, Sights.refusal()));
+        Observation alone = withPeers(new PeerState.NotServing());
+        metrics.ended(refused(alone));
         metrics.certificates(List.of());
         Map<String, Double> samples = scrape();
         assertEquals(0, samples.get("etcd_aws_condition{kind=\"few_zones\"}"));
@@ -112,8 +111,8 @@ class MetricsTest {
     void theTimeSinceConvergedIsThatOfTheScrape() {
         clock.forward(Duration.ofSeconds(10));
         assertEquals(10, scrape().get("etcd_aws_since_converged_seconds"));
-        metrics.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        metrics.ended(Sights.failed(2));
+        metrics.ended(converged(healthy()));
+        metrics.ended(failed(2));
         clock.forward(Duration.ofSeconds(5));
         assertEquals(13, scrape().get("etcd_aws_since_converged_seconds"));
     }
@@ -123,8 +122,8 @@ class MetricsTest {
         metrics.awsCall("ec2:DescribeInstances", "ok");
         metrics.awsCall("ec2:DescribeInstances", "throttled");
         metrics.awsCall("ec2:DescribeInstances", "ok");
-        metrics.changed(Sights.audit(new Refused("etcd says so", false)));
-        metrics.changed(Sights.audit(new Changed(List.of(), "made")));
+        metrics.changed(audit(new Refused("etcd says so", false)));
+        metrics.changed(audit(new Changed(List.of(), "made")));
         Map<String, Double> samples = scrape();
         assertEquals(2, samples.get("etcd_aws_aws_calls_total{action=\"ec2:DescribeInstances\",outcome=\"ok\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"refused\"}"));

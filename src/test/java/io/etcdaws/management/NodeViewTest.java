@@ -1,28 +1,36 @@
 package io.etcdaws.management;
 
+import static io.etcdaws.management.SampleRounds.ONE_ZONE;
+import static io.etcdaws.management.SampleRounds.audit;
+import static io.etcdaws.management.SampleRounds.converged;
+import static io.etcdaws.management.SampleRounds.failed;
+import static io.etcdaws.management.SampleRounds.healthy;
+import static io.etcdaws.management.SampleRounds.inLifecycle;
+import static io.etcdaws.management.SampleRounds.refused;
+import static io.etcdaws.management.SampleRounds.serving;
+import static io.etcdaws.management.SampleRounds.withNotice;
+import static io.etcdaws.management.SampleRounds.withPeers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
-import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Backups;
-import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Notice;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Policy.Role;
-import io.etcdaws.view.Answer;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Event;
-import io.etcdaws.view.Mood;
+import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
+import io.etcdaws.view.Severity;
 import io.etcdaws.view.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,27 +40,22 @@ class NodeViewTest {
 
     @Test
     void saysHowTheClusterIsAndSinceWhen() {
-        assertEquals("Not known yet", view().answer().text());
-        status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
+        assertEquals("Not known yet", view().headline().text());
+        status.ended(converged(healthy()));
         clock.forward(Duration.ofMinutes(1));
-        status.ended(Sights.round(2, Sights.healthy(), Sights.converged()));
+        status.ended(converged(healthy()));
         assertEquals(
                 "Degraded: 2 of 3 voters healthy, none can fail",
-                view().answer().text());
+                view().headline().text());
         assertEquals(Samples.T0.toEpochMilli(), view().since());
     }
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
-        Notice notice = new Notice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon");
-        status.ended(Sights.round(
-                1,
-                Sights.observation("InService", Optional.of(notice), Sights.peers()),
-                Sights.converged(),
-                new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two")));
+        status.ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
         assertTrue(view().problems().get(1).fix().contains("--instance-id i-0000000c"), view()::toString);
         status.problem(Optional.of("etcd.client-port is 0"));
-        status.ended(Sights.failed(2));
+        status.ended(failed(2));
 
         // After a failed round, it is unknown whether that node is still down.
         List<Problem> problems = view().problems();
@@ -65,14 +68,14 @@ class NodeViewTest {
     @Test
     void saysHowToBringBackAClusterThatIsGone() {
         PeerState absent = new PeerState.NotServing();
-        Map<Address, PeerState> nobody = Map.of(Samples.address(2), absent, Samples.address(3), absent);
-        status.ended(Sights.round(1, Sights.observation("InService", Optional.empty(), nobody), Sights.refusal()));
-        assertEquals(new Answer(Mood.BAD, "No working cluster found"), view().answer());
+        Observation nobody = withPeers(absent, absent, absent);
+        status.ended(refused(nobody));
+        assertEquals(new Headline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
                 new Problem("so it is", "start the others"), view().problems().get(0));
 
-        status.ended(Sights.round(1, Sights.observation("InService", Optional.empty(), Map.of()), Sights.refusal()));
-        assertTrue(view().answer().text().startsWith("Not known: this node reaches no other"), view()::toString);
+        status.ended(refused(withPeers()));
+        assertTrue(view().headline().text().startsWith("Not known: this node reaches no other"), view()::toString);
     }
 
     @Test
@@ -89,36 +92,25 @@ class NodeViewTest {
     @Test
     void doesNotTakeANodeThatItCannotAskForADeadOne() {
         PeerState rejected = new PeerState.Rejected("its client port is closed");
-        status.ended(Sights.round(
-                1,
-                Sights.observation(
-                        "InService",
-                        Optional.empty(),
-                        Map.of(
-                                Samples.address(1),
-                                Sights.serving(1),
-                                Samples.address(2),
-                                rejected,
-                                Samples.address(3),
-                                rejected)),
-                Sights.converged()));
-        assertEquals(new Answer(Mood.BUSY, "Has quorum, but this node reaches too few of the voters"), view().answer());
+        status.ended(converged(withPeers(serving(1), rejected, rejected)));
+        assertEquals(
+                new Headline(Severity.BUSY, "Has quorum, but this node reaches too few of the voters"),
+                view().headline());
         assertTrue(view().problems().stream().noneMatch(it -> it.fix().contains("aws")), view()::toString);
     }
 
     @Test
     void doesNotSayHowTheClusterIsWhileNoCheckSucceeds() {
-        status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        status.ended(Sights.failed(2));
-        assertEquals("Unknown: the last round failed", view().answer().text());
-        status.ended(Sights.round(3, Sights.healthy(), Sights.converged()));
+        status.ended(converged(healthy()));
+        status.ended(failed(2));
+        assertEquals("Unknown: the last round failed", view().headline().text());
+        status.ended(converged(healthy()));
         assertEquals(Samples.T0.toEpochMilli(), view().since());
     }
 
     @Test
     void showsEachInstanceAndEachMemberWithoutOne() {
-        status.ended(Sights.round(
-                1, Sights.observation("Terminating:Wait", Optional.empty(), Sights.peers()), Sights.converged()));
+        status.ended(converged(inLifecycle("Terminating:Wait")));
         status.certificates(address -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
         List<Card> cards = view().cards();
         assertEquals(
@@ -128,35 +120,33 @@ class NodeViewTest {
                         "voter, does not answer, BAD, NONE",
                         "learner, not started, etcd is not running, BUSY, LEAVING"),
                 cards.stream()
-                        .map(card -> card.role() + ", " + card.health() + ", " + card.mood() + ", " + card.move())
+                        .map(card -> card.role() + ", " + card.health() + ", " + card.severity() + ", " + card.move())
                         .toList());
         assertEquals("i-0000000a", cards.get(0).name());
         assertEquals(
                 "{Address=10.0.0.1, etcd=3.5.16, Certificate=until 2027-01-31}",
                 "" + cards.get(0).facts());
         assertEquals(Move.ARRIVING, Move.of("Pending:Wait"));
-        assertEquals(Mood.BUSY, view().answer().mood());
+        assertEquals(Severity.BUSY, view().headline().severity());
     }
 
     @Test
     void theTimelineReportsEachChangeOnceWithItsRuleAndEvidence() {
-        status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        status.ended(Sights.round(2, Sights.healthy(), Sights.converged()));
+        status.ended(converged(healthy()));
+        status.ended(converged(healthy()));
         long known = view().events().size();
-        assertEquals(2, known, "the answer and the decision");
+        assertEquals(2, known, "the headline and the decision");
 
-        status.changed(Sights.audit(new Changed(List.of(), "it is removed")));
-        Condition alert = new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two");
-        status.ended(Sights.round(
-                3, Sights.observation("Terminating:Wait", Optional.empty(), Sights.peers()), Sights.refusal(), alert));
-        status.ended(Sights.round(4, Sights.healthy(), Sights.refusal()));
+        status.changed(audit(new Changed(List.of(), "it is removed")));
+        status.ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
+        status.ended(refused(healthy()));
 
         List<Event> events = status.view(known).events();
         assertEquals(
                 List.of(
                         "remove i-0000000c: it is removed",
                         "i-0000000a is Terminating:Wait",
-                        Sights.refusal().summary(),
+                        refused(healthy()).result(),
                         "one zone",
                         "i-0000000a is InService",
                         "solved: one zone"),

@@ -1,14 +1,23 @@
 package io.etcdaws.management;
 
 import static io.etcdaws.Samples.CLUSTER;
-import static io.etcdaws.management.Sights.serving;
+import static io.etcdaws.management.SampleRounds.converged;
+import static io.etcdaws.management.SampleRounds.failed;
+import static io.etcdaws.management.SampleRounds.healthy;
+import static io.etcdaws.management.SampleRounds.inLifecycle;
+import static io.etcdaws.management.SampleRounds.reason;
+import static io.etcdaws.management.SampleRounds.refused;
+import static io.etcdaws.management.SampleRounds.round;
+import static io.etcdaws.management.SampleRounds.serving;
+import static io.etcdaws.management.SampleRounds.withNotice;
+import static io.etcdaws.management.SampleRounds.withPeers;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
-import io.etcdaws.management.Health.Verdict;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Decision;
@@ -20,8 +29,6 @@ import io.etcdaws.membership.SeenCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -31,16 +38,16 @@ class ReadinessTest {
 
     private final HandClock clock = new HandClock();
     private final List<Address> probed = new ArrayList<>();
-    private CompletionStage<PeerState> etcd = CompletableFuture.completedFuture(serving(1));
-    private final Readiness readiness = Readiness.ofMember(clock, LATEST, self -> {
+    private CompletionStage<PeerState> etcd = completedFuture(serving(1));
+    private Readiness readiness = Readiness.ofMember(clock, LATEST, self -> {
         probed.add(self);
         return etcd;
     });
 
     @Test
     void isReadyWhileItsEtcdServesAsAVoterOfTheClusterThatWasSeen() {
-        readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        assertEquals(new Verdict(List.of()), verdict());
+        readiness.ended(converged(healthy()));
+        assertEquals(List.of(), problems());
         assertEquals(List.of(Samples.address(1)), probed);
         assertTrue(readiness.leads());
     }
@@ -48,21 +55,21 @@ class ReadinessTest {
     @Test
     void isNotReadyBeforeARoundHasSeenAnything() {
         assertNotReady("no round has finished");
-        readiness.ended(Sights.failed(1));
+        readiness.ended(failed(1));
         assertNotReady("no round has finished");
         assertEquals(List.of(), probed);
     }
 
     @Test
     void isNotReadyWithoutAnEtcdThatServesNow() {
-        readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        etcd = seen(new PeerState.NotServing());
+        readiness.ended(converged(healthy()));
+        etcd = completedFuture(new PeerState.NotServing());
         assertNotReady("does not run etcd");
-        etcd = seen(serving(1, CLUSTER, false, false));
+        etcd = completedFuture(serving(1, CLUSTER, false, false));
         assertNotReady("no quorum");
-        etcd = seen(serving(1, CLUSTER, true, true));
+        etcd = completedFuture(serving(1, CLUSTER, true, true));
         assertNotReady("learner");
-        etcd = seen(serving(1, new ClusterId(0xc2), true, false));
+        etcd = completedFuture(serving(1, new ClusterId(0xc2), true, false));
         assertNotReady("belongs to cluster c1");
         etcd = CompletableFuture.failedFuture(new IllegalStateException("a bug"));
         assertNotReady("unexpected error");
@@ -71,115 +78,100 @@ class ReadinessTest {
 
     @Test
     void isReadyAsSoonAsTheClusterThatWasSeenHasQuorumAgain() {
-        readiness.ended(Sights.round(1, withoutQuorum(), Sights.refusal()));
-        assertTrue(verdict().holds());
+        readiness.ended(refused(withoutQuorum()));
+        assertEquals(List.of(), problems());
     }
 
     @Test
     void isNotReadyIfTheLastRoundSawNotOneCluster() {
-        readiness.ended(Sights.round(1, Sights.observation("InService", Optional.empty(), Map.of()), Sights.refusal()));
+        readiness.ended(refused(withPeers()));
         assertNotReady("no single cluster");
-        Map<Address, PeerState> two = Map.of(
-                Samples.address(1), serving(1), Samples.address(2), serving(2, new ClusterId(0xc2), true, false));
-        readiness.ended(Sights.round(2, Sights.observation("InService", Optional.empty(), two), Sights.refusal()));
+        Observation two = withPeers(serving(1), serving(2, new ClusterId(0xc2), true, false));
+        readiness.ended(refused(two));
         assertNotReady("no single cluster");
     }
 
     private static Observation withoutQuorum() {
-        return Sights.observation(
-                "InService", Optional.empty(), Map.of(Samples.address(1), serving(1, CLUSTER, false, false)));
+        return withPeers(serving(1, CLUSTER, false, false));
     }
 
     @Test
     void isNotReadyOnceTheRoundsHaveStopped() {
-        readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
+        readiness.ended(converged(healthy()));
         clock.forward(LATEST.plusSeconds(32));
-        assertTrue(verdict().holds());
+        assertEquals(List.of(), problems());
         clock.forward(Duration.ofSeconds(1));
         assertNotReady("the next round is");
     }
 
     @Test
     void staysReadyWhileAwsDoesNotAnswer() {
-        readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        readiness.ended(Sights.failed(2));
-        assertTrue(verdict().holds());
+        readiness.ended(converged(healthy()));
+        readiness.ended(failed(2));
+        assertEquals(List.of(), problems());
     }
 
     @Test
     void isNotReadyWhileThisNodeIsLeaving() {
-        Notice terminating = new Notice(Notice.Kind.TERMINATING, "its target lifecycle state is Terminated");
-        Notice atRisk = new Notice(Notice.Kind.AT_RISK, "a rebalance recommendation");
-        Decision hold = new Decision.Refuse("", Sights.reason(Rule.LEAVE_CLUSTER));
-        readiness.ended(Sights.round(
-                1, Sights.observation("Terminating:Wait", Optional.empty(), Sights.peers()), Sights.converged()));
+        Observation terminating = withNotice(Notice.Kind.TERMINATING, "its target lifecycle state is Terminated");
+        Observation atRisk = withNotice(Notice.Kind.AT_RISK, "a rebalance recommendation");
+        Decision hold = new Decision.Refuse("", reason(Rule.LEAVE_CLUSTER));
+        readiness.ended(converged(inLifecycle("Terminating:Wait")));
         assertNotReady("this node is leaving: lifecycle state Terminating:Wait");
-        readiness.ended(Sights.round(
-                2, Sights.observation("InService", Optional.of(terminating), Sights.peers()), Sights.converged()));
+        readiness.ended(converged(terminating));
         assertNotReady("this node is leaving: its target");
-        readiness.ended(Sights.round(3, Sights.healthy(), hold));
+        readiness.ended(round(healthy(), hold));
         assertNotReady("this node is leaving: so it is");
-        readiness.ended(Sights.round(
-                4, Sights.observation("InService", Optional.of(atRisk), Sights.peers()), Sights.converged()));
-        assertTrue(verdict().holds());
-        SeenCluster cluster = SeenCluster.in(Sights.healthy()).orElseThrow();
-        readiness.ended(Sights.round(
-                5,
-                Sights.observation("InService", Optional.of(atRisk), Sights.peers()),
-                new Decision.TransferLeadership(
-                        Sights.MEMBERS.get(1), cluster.view(), Sights.reason(Rule.LEAVE_CLUSTER))));
-        assertTrue(verdict().holds());
+        readiness.ended(converged(atRisk));
+        assertEquals(List.of(), problems());
+        SeenCluster cluster = SeenCluster.in(healthy()).orElseThrow();
+        readiness.ended(
+                round(atRisk, new Decision.TransferLeadership(Samples.B, cluster.view(), reason(Rule.LEAVE_CLUSTER))));
+        assertEquals(List.of(), problems());
     }
 
     @Test
     void probesOnceAtATimeAndNotAgainForASecond() {
-        readiness.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
+        readiness.ended(converged(healthy()));
         CompletableFuture<PeerState> hanging = new CompletableFuture<>();
         etcd = hanging;
-        CompletionStage<Verdict> first = readiness.check();
+        CompletionStage<List<String>> first = readiness.problems();
         clock.forward(Duration.ofSeconds(10));
-        CompletionStage<Verdict> second = readiness.check();
+        CompletionStage<List<String>> second = readiness.problems();
         hanging.complete(serving(1));
-        assertTrue(first.toCompletableFuture().join().holds()
-                && second.toCompletableFuture().join().holds());
+        assertTrue(first.toCompletableFuture().join().isEmpty()
+                && second.toCompletableFuture().join().isEmpty());
         assertEquals(1, probed.size());
-        verdict();
+        problems();
         assertEquals(2, probed.size());
         clock.forward(Duration.ofMillis(999));
-        verdict();
+        problems();
         assertEquals(2, probed.size());
         clock.forward(Duration.ofMillis(1));
-        verdict();
+        problems();
         assertEquals(3, probed.size());
     }
 
     @Test
     void aProxyIsReadyIfAClusterWasSeenAndTheFileIsInPlace() {
         List<Boolean> present = new ArrayList<>(List.of(false));
-        Readiness proxy = Readiness.ofProxy(clock, LATEST, () -> CompletableFuture.completedFuture(present.get(0)));
-        proxy.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        assertEquals(
-                List.of("the peers file does not exist"),
-                proxy.check().toCompletableFuture().join().problems());
+        readiness = Readiness.ofProxy(clock, LATEST, () -> completedFuture(present.get(0)));
+        readiness.ended(converged(healthy()));
+        assertEquals(List.of("the peers file does not exist"), problems());
         present.set(0, true);
-        assertTrue(proxy.check().toCompletableFuture().join().holds());
-        assertFalse(proxy.leads());
-        proxy.ended(Sights.round(2, withoutQuorum(), Sights.refusal()));
-        assertFalse(proxy.check().toCompletableFuture().join().holds());
+        assertTrue(problems().isEmpty());
+        assertFalse(readiness.leads());
+        readiness.ended(refused(withoutQuorum()));
+        assertFalse(problems().isEmpty());
     }
 
-    private Verdict verdict() {
-        return readiness.check().toCompletableFuture().join();
+    private List<String> problems() {
+        return readiness.problems().toCompletableFuture().join();
     }
 
     private void assertNotReady(String why) {
         clock.forward(Readiness.REUSED_FOR);
-        Verdict verdict = verdict();
-        assertFalse(verdict.holds());
-        assertTrue(verdict.problems().stream().anyMatch(it -> it.contains(why)), verdict.problems()::toString);
-    }
-
-    private static CompletionStage<PeerState> seen(PeerState state) {
-        return CompletableFuture.completedFuture(state);
+        List<String> problems = problems();
+        assertTrue(problems.stream().anyMatch(it -> it.contains(why)), problems::toString);
     }
 }

@@ -1,5 +1,13 @@
 package io.etcdaws.management;
 
+import static io.etcdaws.management.SampleRounds.ONE_ZONE;
+import static io.etcdaws.management.SampleRounds.audit;
+import static io.etcdaws.management.SampleRounds.converged;
+import static io.etcdaws.management.SampleRounds.failed;
+import static io.etcdaws.management.SampleRounds.healthy;
+import static io.etcdaws.management.SampleRounds.reason;
+import static io.etcdaws.management.SampleRounds.refused;
+import static io.etcdaws.management.SampleRounds.withNotice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +21,6 @@ import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.LeaveToOther;
@@ -44,8 +51,7 @@ class StatusTest {
 
     @Test
     void reportsTheDecisionInFullWithItsFix() {
-        status.ended(Sights.round(
-                7, Sights.healthy(), Sights.refusal(), new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two")));
+        status.ended(refused(healthy(), ONE_ZONE));
         assertEquals("refuse", at("decision.kind"));
         assertEquals("wait-for-quorum", at("decision.rule"));
         assertEquals("so it is", at("decision.why"));
@@ -58,8 +64,8 @@ class StatusTest {
 
     @Test
     void keepsTheLastObservationIfARoundHasNone() {
-        status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
-        status.ended(Sights.failed(2));
+        status.ended(converged(healthy()));
+        status.ended(failed(2));
         assertEquals("no-change-needed", at("decision.rule"));
         assertEquals("i-0000000a", at("observation.instance"));
         assertEquals("AWS did not answer", at("round.result"));
@@ -67,7 +73,7 @@ class StatusTest {
 
     @Test
     void reportsTimesByTheMachinesClockAsItIsSetWhenAsked() {
-        status.ended(Sights.round(1, Sights.healthy(), Sights.converged()));
+        status.ended(converged(healthy()));
         clock.setMachine(Duration.ofDays(365));
         for (String place : List.of("startedAt", "observation.at", "round.startedAt", "history.0.startedAt")) {
             assertEquals("2027-01-01T12:00:00Z", at(place), place);
@@ -76,9 +82,7 @@ class StatusTest {
 
     @Test
     void reportsANoticeAndARefusedConfiguration() {
-        Notice notice = new Notice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon");
-        status.ended(Sights.round(
-                1, Sights.observation("InService", Optional.of(notice), Sights.peers()), Sights.converged()));
+        status.ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon")));
         status.problem(Optional.of("etcd.client-port is 0"));
         assertEquals("interrupted", at("notice.kind"));
         assertEquals("etcd.client-port is 0", at("configurationProblem"));
@@ -89,8 +93,8 @@ class StatusTest {
     @Test
     void keepsTheLastFiftyEntriesNewestFirst() {
         for (int i = 1; i <= 60; i++) {
-            status.ended(Sights.failed(i));
-            status.changed(Sights.audit(new Changed(List.of(), "number " + i)));
+            status.ended(failed(i));
+            status.changed(audit(new Changed(List.of(), "number " + i)));
         }
         assertEquals("60", at("history.0.number"));
         assertEquals("11", at("history.49.number"));
@@ -102,23 +106,23 @@ class StatusTest {
 
     @Test
     void everyKindOfDecisionHasItsJson() {
-        Decision hold = new HoldLifecycle(
-                Transition.TERMINATING, "quorum", "start the" + " others", Sights.reason(Rule.LEAVE_CLUSTER));
-        assertEquals("hold-lifecycle", DecisionJson.of(hold).get("kind").getAsString());
-        assertEquals("quorum", DecisionJson.of(hold).get("waitingFor").getAsString());
-        Decision left = new LeaveToOther(
-                new Remove(Sights.MEMBERS.get(2)), Sights.MEMBERS.get(1), Sights.reason(Rule.REMOVE_DEAD_MEMBER));
-        assertTrue(DecisionJson.of(left).get("leftTo").getAsString().startsWith("i-0000000b"));
-        assertTrue(DecisionJson.of(left).get("change").getAsString().startsWith("remove i-0000000c"));
-        assertEquals("terminating", DecisionJson.of(hold).get("transition").getAsString());
-        assertEquals(
-                "existing",
-                DecisionJson.of(Sights.converged()).get("initialClusterState").getAsString());
-        Decision mark = new Decision.WriteMark(ClusterMark.of(Samples.CLUSTER), Sights.reason(Rule.MARK_GROUP));
-        assertEquals("c1", DecisionJson.of(mark).get("mark").getAsString());
-        ClusterView view = SeenCluster.in(Sights.healthy()).orElseThrow().view();
-        Decision transfer = new Decision.TransferLeadership(Sights.MEMBERS.get(1), view, hold.reason());
-        assertEquals("move-leadership", DecisionJson.of(transfer).get("kind").getAsString());
+        Decision hold =
+                new HoldLifecycle(Transition.TERMINATING, "quorum", "start the others", reason(Rule.LEAVE_CLUSTER));
+        assertEquals("hold-lifecycle", field(hold, "kind"));
+        assertEquals("quorum", field(hold, "waitingFor"));
+        Decision left = new LeaveToOther(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
+        assertTrue(field(left, "leftTo").startsWith("i-0000000b"));
+        assertTrue(field(left, "change").startsWith("remove i-0000000c"));
+        assertEquals("terminating", field(hold, "transition"));
+        assertEquals("existing", field(converged(healthy()).decision().orElseThrow(), "initialClusterState"));
+        Decision mark = new Decision.WriteMark(ClusterMark.of(Samples.CLUSTER), reason(Rule.MARK_GROUP));
+        assertEquals("c1", field(mark, "mark"));
+        ClusterView view = SeenCluster.in(healthy()).orElseThrow().view();
+        assertEquals("move-leadership", field(new Decision.TransferLeadership(Samples.B, view, hold.reason()), "kind"));
+    }
+
+    private static String field(Decision decision, String name) {
+        return DecisionJson.of(decision).get(name).getAsString();
     }
 
     /** The status value at a path such as {@code history.0.startedAt}; empty if the path does not exist. */

@@ -18,7 +18,8 @@ class SightViewTest {
         NodeSight waiting = Sights.node(2, EtcdState.HANGS, false, "wait for node 3", "it is dead");
         View shown = after(Sights.of(Sights.node(1, true), waiting, Sights.node(3, false)));
         assertEquals(
-                "Degraded: 2 of 3 voters healthy, none can fail", shown.answer().text());
+                "Degraded: 2 of 3 voters healthy, none can fail",
+                shown.headline().text());
         assertEquals("etcd on node 2 is frozen", shown.problems().get(0).text());
         assertEquals("Now: node 2 decided to wait for node 3, because it is dead", shown.detail());
         assertEquals(
@@ -32,7 +33,7 @@ class SightViewTest {
     void remembersTheVotersWhileNoNodeAnswers() {
         after(Sights.converged());
         View shown = after(Sights.of(silent(1), silent(2), silent(3)));
-        assertEquals("No quorum: etcd needs 2 of its 3 voters", shown.answer().text());
+        assertEquals("No quorum: etcd needs 2 of its 3 voters", shown.headline().text());
         assertEquals("unknown role", shown.cards().get(0).role());
         assertEquals(List.of(), shown.problems(), "their disks are intact");
         assertEquals(

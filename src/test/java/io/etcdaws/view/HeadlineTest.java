@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class AnswerTest {
+class HeadlineTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0 | 0 | 0 | false | BUSY | No cluster yet
@@ -20,7 +20,8 @@ class AnswerTest {
             3 | 1 | 0 | true  | BAD  | No quorum: etcd needs 2 of its 3 voters
             3 | 3 | 0 | true  | BAD  | Read-only: the database is full
             """)
-    void saysWhetherTheClusterIsFine(int voters, int healthy, int wanted, boolean full, Mood mood, String text) {
-        assertEquals(new Answer(mood, text), Answer.of(voters, healthy, wanted, full));
+    void saysWhetherTheClusterIsFine(
+            int voters, int healthy, int wanted, boolean full, Severity severity, String text) {
+        assertEquals(new Headline(severity, text), Headline.of(voters, healthy, wanted, full));
     }
 }
