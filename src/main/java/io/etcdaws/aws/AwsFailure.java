@@ -1,6 +1,7 @@
 package io.etcdaws.aws;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -8,8 +9,8 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
-/** A call of AWS failed. The message names the action and how to fix it. */
-public sealed class AwsFailure extends RuntimeException permits MetadataFailure {
+/** A call of AWS or of the instance metadata failed. The message says what failed and how to fix it. */
+public final class AwsFailure extends RuntimeException {
     public enum Kind {
         NOT_FOUND,
         /** More than one group fits. */
@@ -50,21 +51,17 @@ public sealed class AwsFailure extends RuntimeException permits MetadataFailure 
             "UnrecognizedClientException");
 
     private final Kind kind;
-    private final String action;
-    private final String message;
     private final boolean retryable;
 
-    AwsFailure(Kind kind, String action, String message, boolean retryable, @Nullable Throwable cause) {
+    AwsFailure(Kind kind, String message, boolean retryable, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;
-        this.action = action;
-        this.message = message;
         this.retryable = retryable;
     }
 
     /** An answer that is not usable. Not retryable. */
-    static AwsFailure of(Kind kind, String action, String message) {
-        return new AwsFailure(kind, action, message, false, null);
+    static AwsFailure of(Kind kind, String message) {
+        return new AwsFailure(kind, message, false, null);
     }
 
     /**
@@ -88,8 +85,8 @@ public sealed class AwsFailure extends RuntimeException permits MetadataFailure 
                 return noCredentials(action, "found no AWS credentials: " + link.getMessage(), cause);
             }
         }
-        boolean retryable = cause instanceof SdkClientException;
-        return new AwsFailure(Kind.OTHER, action, action + " failed: " + shorten(cause), retryable, cause);
+        String reason = shorten(cause.getMessage() == null ? cause.toString() : cause.getMessage(), MAX_SHOWN);
+        return new AwsFailure(Kind.OTHER, action + " failed: " + reason, cause instanceof SdkClientException, cause);
     }
 
     /** Unwraps the failure of a future. */
@@ -99,29 +96,25 @@ public sealed class AwsFailure extends RuntimeException permits MetadataFailure 
 
     /** Unwraps the failure of a future. Anything but an {@link AwsFailure} is a bug. */
     public static AwsFailure unwrap(Throwable failure) {
-        Throwable cause = causeOf(failure);
-        if (cause instanceof AwsFailure known) {
+        if (causeOf(failure) instanceof AwsFailure known) {
             return known;
         }
         throw new IllegalStateException("unexpected error while calling AWS", failure);
     }
 
     private static AwsFailure fromAnswer(String action, AwsServiceException answer) {
-        AwsErrorDetails details = answer.awsErrorDetails();
-        String code = details == null || details.errorCode() == null ? "" : details.errorCode();
-        String said = describe(answer, details, code);
+        Optional<AwsErrorDetails> details = Optional.ofNullable(answer.awsErrorDetails());
+        String code = details.map(AwsErrorDetails::errorCode).orElse("");
+        String text = details.map(AwsErrorDetails::errorMessage).orElse("");
+        String said =
+                "HTTP " + answer.statusCode() + (code.isEmpty() ? "" : ", " + code + ": " + shorten(text, MAX_SHOWN));
         if (answer.isThrottlingException()) {
-            return new AwsFailure(
-                    Kind.THROTTLED,
-                    action,
-                    action + " was throttled (" + said + "). The account exceeds the rate limit of AWS: reduce the"
-                            + " calls or request a higher limit",
-                    true,
-                    answer);
+            String advice = ". The account exceeds the rate limit of AWS: reduce the calls or request a higher limit";
+            return new AwsFailure(Kind.THROTTLED, action + " was throttled (" + said + ")" + advice, true, answer);
         }
         if (answer.isClockSkewException()) {
             String advice = ". The clock of this instance is wrong: enable time synchronization (chrony)";
-            return new AwsFailure(Kind.OTHER, action, action + " failed (" + said + ")" + advice, true, answer);
+            return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")" + advice, true, answer);
         }
         if (CREDENTIALS_REFUSED.contains(code)) {
             return noCredentials(action, "AWS does not accept the credentials (" + said + ")", answer);
@@ -129,64 +122,41 @@ public sealed class AwsFailure extends RuntimeException permits MetadataFailure 
         if (answer.statusCode() == 401 || answer.statusCode() == 403 || code.startsWith("Unauthorized")) {
             String advice = (code.isEmpty() ? ". Check the credentials, and allow the action " : ". Allow the action ")
                     + action + " in the role of the instance";
-            return new AwsFailure(Kind.DENIED, action, action + " was denied (" + said + ")" + advice, false, answer);
+            return new AwsFailure(Kind.DENIED, action + " was denied (" + said + ")" + advice, false, answer);
         }
         boolean retryable = answer.statusCode() >= 500;
-        return new AwsFailure(Kind.OTHER, action, action + " failed (" + said + ")", retryable, answer);
+        return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")", retryable, answer);
     }
 
     private static AwsFailure unreachable(String action, Throwable reason) {
-        return new AwsFailure(
-                Kind.UNREACHABLE,
-                action,
-                "cannot call " + action + ": " + reason.getMessage()
-                        + ". Check the network to the endpoint (NAT gateway or VPC endpoint, security groups, DNS)"
-                        + " and AWS_ENDPOINT_URL. Without IPv4, set AWS_USE_DUALSTACK_ENDPOINT=true",
-                true,
-                reason);
+        String message = "cannot call " + action + ": " + reason.getMessage()
+                + ". Check the network to the endpoint (NAT gateway or VPC endpoint, security groups, DNS)"
+                + " and AWS_ENDPOINT_URL. Without IPv4, set AWS_USE_DUALSTACK_ENDPOINT=true";
+        return new AwsFailure(Kind.UNREACHABLE, message, true, reason);
     }
 
     /** Retryable, because the credentials of a new instance may arrive a few seconds late. */
     private static AwsFailure noCredentials(String action, String reason, Throwable cause) {
-        return new AwsFailure(
-                Kind.NO_CREDENTIALS,
-                action,
-                "cannot call " + action + ": " + reason
-                        + ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
-                        + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
-                true,
-                cause);
+        String message = "cannot call " + action + ": " + reason
+                + ". Give the instance a role (instance profile) that allows it, or set AWS_PROFILE or"
+                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+        return new AwsFailure(Kind.NO_CREDENTIALS, message, true, cause);
     }
 
-    private static String describe(AwsServiceException answer, @Nullable AwsErrorDetails details, String code) {
-        String text = details == null || details.errorMessage() == null ? "" : details.errorMessage();
-        String status = String.format(Locale.ROOT, "HTTP %d", answer.statusCode());
-        return code.isEmpty() ? status : status + ", " + code + ": " + shorten(text);
+    static String shorten(String text, int length) {
+        return text.length() > length ? text.substring(0, length) + "…" : text;
     }
 
-    private static String shorten(Throwable failure) {
-        return shorten(failure.getMessage() == null ? failure.toString() : failure.getMessage());
-    }
-
-    private static String shorten(String text) {
-        return text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "…" : text;
-    }
-
-    public final Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
-    /** The action, as IAM policies spell it. */
-    public final String action() {
-        return action;
-    }
-
-    public final boolean retryable() {
+    public boolean retryable() {
         return retryable;
     }
 
     @Override
-    public final String getMessage() {
-        return message;
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
     }
 }

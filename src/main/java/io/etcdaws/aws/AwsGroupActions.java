@@ -1,89 +1,107 @@
 package io.etcdaws.aws;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Transition;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import software.amazon.awssdk.awscore.AwsResponse;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
+import software.amazon.awssdk.services.autoscaling.model.LifecycleHook;
+import software.amazon.awssdk.services.autoscaling.model.Tag;
 
 /** Acts on the group through the Auto Scaling API. */
 public final class AwsGroupActions implements GroupActions {
-    private final SdkConnections connections;
+    private final AwsService<AutoScalingAsyncClient> autoScaling;
     private final AwsSettings settings;
+    private final Map<Transition, String> hooks = new EnumMap<>(Transition.class);
 
-    AwsGroupActions(SdkConnections connections, AwsSettings settings) {
-        this.connections = connections;
+    AwsGroupActions(AwsService<AutoScalingAsyncClient> autoScaling, AwsSettings settings) {
+        this.autoScaling = autoScaling;
         this.settings = settings;
+        settings.launchHook().ifPresent(hook -> hooks.put(Transition.LAUNCHING, hook));
+        settings.terminateHook().ifPresent(hook -> hooks.put(Transition.TERMINATING, hook));
     }
 
-    /** A call for one instance and one hook. Returns whether there was an active lifecycle action. */
-    private interface HookCall {
-        CompletionStage<Boolean> on(SdkCalls aws, String hook);
+    private interface HookRequest {
+        CompletionStage<? extends AwsResponse> send(AutoScalingAsyncClient client, String hook);
     }
 
     @Override
     public CompletionStage<String> record(Node node, String group, String mark) {
-        String tag = settings.clusterMarkTag();
-        return connections
-                .ask(node, SdkCalls.CREATE_OR_UPDATE_TAGS, aws -> aws.tag(group, tag, mark))
-                .thenApply(done -> "tagged group " + group + " with " + tag + "=" + mark);
+        Tag tag = Tag.builder()
+                .resourceType("auto-scaling-group")
+                .resourceId(group)
+                .key(settings.clusterMarkTag())
+                .value(mark)
+                .propagateAtLaunch(false)
+                .build();
+        return autoScaling
+                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tag)))
+                .thenApply(done -> "tagged group " + group + " with " + tag.key() + "=" + mark);
     }
 
     @Override
     public CompletionStage<String> complete(Node node, String group, Transition transition) {
-        return act(
-                node,
-                transition,
-                SdkCalls.COMPLETE_ACTION,
-                "is completed",
-                (aws, hook) -> aws.completeAction(group, hook, node.id().value()));
+        HookRequest request = (client, hook) -> client.completeLifecycleAction(it -> it.autoScalingGroupName(group)
+                .lifecycleHookName(hook)
+                .instanceId(node.id().value())
+                .lifecycleActionResult("CONTINUE"));
+        return callHook(node, transition, "autoscaling:CompleteLifecycleAction", request, "is completed");
     }
 
     @Override
     public CompletionStage<String> hold(Node node, String group, Transition transition) {
-        return act(
-                node,
-                transition,
-                SdkCalls.RECORD_HEARTBEAT,
-                "is extended",
-                (aws, hook) -> aws.recordHeartbeat(group, hook, node.id().value()));
+        HookRequest request =
+                (client, hook) -> client.recordLifecycleActionHeartbeat(it -> it.autoScalingGroupName(group)
+                        .lifecycleHookName(hook)
+                        .instanceId(node.id().value()));
+        return callHook(node, transition, "autoscaling:RecordLifecycleActionHeartbeat", request, "is extended");
     }
 
     /** The configured lifecycle hooks that the group does not have. */
     public CompletionStage<Map<Transition, String>> missingHooks(Node node, String group) {
-        return connections
-                .ask(node, SdkCalls.DESCRIBE_HOOKS, aws -> aws.hooks(group))
-                .thenApply(existing -> {
-                    Map<Transition, String> missing = new EnumMap<>(Transition.class);
-                    for (Transition transition : Transition.values()) {
-                        hook(transition)
-                                .filter(hook -> !existing.contains(hook))
-                                .ifPresent(hook -> missing.put(transition, hook));
+        String action = "autoscaling:DescribeLifecycleHooks";
+        return autoScaling
+                .call(node, action, client -> client.describeLifecycleHooks(it -> it.autoScalingGroupName(group)))
+                .thenApply(answer -> {
+                    Map<Transition, String> missing = new EnumMap<>(hooks);
+                    for (LifecycleHook existing : answer.lifecycleHooks()) {
+                        missing.values().removeIf(hook -> hook.equals(existing.lifecycleHookName()));
                     }
                     return missing;
                 });
     }
 
-    private CompletionStage<String> act(Node node, Transition transition, String action, String done, HookCall call) {
-        Optional<String> hook = hook(transition);
-        if (hook.isEmpty()) {
-            String why =
-                    "no lifecycle hook is configured for " + transition.name().toLowerCase(Locale.ROOT);
-            return CompletableFuture.completedFuture(why);
+    private CompletionStage<String> callHook(
+            Node node, Transition transition, String action, HookRequest request, String done) {
+        String hook = hooks.get(transition);
+        if (hook == null) {
+            return completedFuture(
+                    "no lifecycle hook is configured for " + transition.name().toLowerCase(Locale.ROOT));
         }
-        String subject = "the lifecycle action of hook '" + hook.get() + "' ";
-        return connections
-                .ask(node, action, aws -> call.on(aws, hook.get()))
-                .thenApply(active -> subject + (active ? done : "is not active"));
+        return autoScaling
+                .callUnverified(node, action, client -> wasActive(request.send(client, hook)))
+                .thenApply(
+                        active -> "the lifecycle action of hook '" + hook + "' " + (active ? done : "is not active"));
     }
 
-    private Optional<String> hook(Transition transition) {
-        return switch (transition) {
-            case LAUNCHING -> settings.launchHook();
-            case TERMINATING -> settings.terminateHook();
-        };
+    /** AWS uses one error code for many errors, so only the message shows that there is no lifecycle action. */
+    private static CompletionStage<Boolean> wasActive(CompletionStage<? extends AwsResponse> call) {
+        return call.thenAccept(AwsService::verify).thenApply(verified -> true).exceptionally(failure -> {
+            AwsErrorDetails error = failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
+            if (error != null
+                    && "ValidationError".equals(error.errorCode())
+                    && String.valueOf(error.errorMessage()).startsWith("No active Lifecycle Action found")) {
+                return false;
+            }
+            throw new CompletionException(failure.getCause());
+        });
     }
 }

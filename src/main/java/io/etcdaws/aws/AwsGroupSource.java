@@ -1,224 +1,137 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.aws.Ec2Instances.Described;
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Node;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
-import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
-import software.amazon.awssdk.services.autoscaling.model.TagDescription;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
+import software.amazon.awssdk.services.ec2.Ec2AsyncClient;
 
-/** Reads the group and its instances from the Auto Scaling and EC2 APIs. */
+/** Combines what the Auto Scaling and EC2 APIs say of the group and its instances. */
 public final class AwsGroupSource implements GroupSource {
-    private static final String BY_ID = "instance-id";
-    /**
-     * Covers the secondary addresses of every interface, whereas {@code private-ip-address} covers only one address.
-     */
-    private static final String BY_IPV4 = "network-interface.addresses.private-ip-address";
+    private static final String LIKELY_REGION = "us-east-1";
 
-    private static final String BY_IPV6 = "network-interface.ipv6-addresses.ipv6-address";
-    private static final String BY_DNS_NAME = "private-dns-name";
-
-    private final SdkConnections connections;
     private final AwsSettings settings;
+    private final CompletableFuture<SdkTransport> transport;
+    private final AwsService<AutoScalingAsyncClient> autoScaling;
+    private final AwsService<Ec2AsyncClient> ec2;
 
-    private AwsGroupSource(SdkConnections connections, AwsSettings settings) {
-        this.connections = connections;
+    private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        Duration timeout = settings.callTimeout();
         this.settings = settings;
+        this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, timeout, timeout), blocking);
+        this.autoScaling = new AwsService<>(
+                region -> transport.join().configure(AutoScalingAsyncClient.builder(), region), blocking, listener);
+        this.ec2 = new AwsService<>(
+                region -> transport.join().configure(Ec2AsyncClient.builder(), region), blocking, listener);
     }
 
-    /**
-     * Creates a source for the node's region.
-     *
-     * @param listener is notified of every call
-     */
+    /** Starts to create the client for the likely region, while the metadata is still being read. */
     public static AwsGroupSource create(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
-        return new AwsGroupSource(new SdkConnections(system, settings, listener), settings);
+        AwsGroupSource source = new AwsGroupSource(system, settings, listener);
+        source.autoScaling.connect(settings.region().orElse(LIKELY_REGION));
+        return source;
     }
 
     public void close() {
-        connections.close();
+        autoScaling.close();
+        ec2.close();
+        transport.minimalCompletionStage().thenAccept(SdkTransport::close);
     }
 
     /** The actions on the group, which share this source's connections. */
     public AwsGroupActions actions() {
-        return new AwsGroupActions(connections, settings);
+        return new AwsGroupActions(autoScaling, settings);
     }
 
     @Override
     public CompletionStage<Group> scan(Node node) {
-        return connections.ask(node, SdkCalls.DESCRIBE_GROUPS, aws -> {
-            aws.connectToEc2();
-            return new GroupSearch(settings, aws, node).find().thenCompose(found -> describe(aws, found));
-        });
+        // Not earlier: a node that starts with its own data never calls EC2, and saves that time.
+        autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
+        return groups(node)
+                .find()
+                .thenCompose(group -> instances(node).byId(ids(group)).thenApply(found -> withDetails(group, found)))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
     @Override
     public CompletionStage<Group> glance(Node node) {
-        return connections.ask(
-                node,
-                SdkCalls.DESCRIBE_GROUPS,
-                aws -> new GroupSearch(settings, aws, node)
-                        .find()
-                        .thenApply(found -> group(found.group(), List.of(), Ec2Instances::notFound)));
+        return groups(node)
+                .find()
+                .thenApply(group -> withInstances(group, Stream.empty()))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
     @Override
     public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
-        return connections.ask(
-                node,
-                SdkCalls.DESCRIBE_GROUPS,
-                aws -> new GroupSearch(settings, aws, node)
-                        .again(known.name())
-                        .thenApply(found -> found.filter(group -> canReuse(node, known, group))
-                                .map(group -> group(
-                                        group,
-                                        listed(group),
-                                        id -> known.find(id).orElseThrow()))));
+        return groups(node)
+                .findAgain(known.name())
+                .thenApply(found -> found.filter(group -> canReuse(node, known, group))
+                        .map(group -> withDetails(group, known.instances())))
+                .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
     @Override
     public CompletionStage<Found> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
-        return connections.ask(node, SdkCalls.DESCRIBE_INSTANCES, aws -> lookUp(aws, node, ids, addresses));
+        return instances(node).find(ids, addresses).exceptionally(failureOf(InstanceSearch.DESCRIBE_INSTANCES));
     }
 
-    /** An instance as Auto Scaling lists it. */
-    private record Listed(InstanceId id, LifecycleState lifecycle, String zone) {}
-
-    /** Adds what EC2 says of the group's instances. */
-    private CompletionStage<Group> describe(SdkCalls aws, GroupSearch.Found found) {
-        List<Listed> listed = withWarmSelf(listed(found.group()), found.self());
-        Set<InstanceId> ids = listed.stream().map(Listed::id).collect(Collectors.toSet());
-        return byId(aws, ids).thenApply(known -> group(found.group(), listed, id -> instance(known, id)));
+    private GroupSearch groups(Node node) {
+        return new GroupSearch(settings, autoScaling, node);
     }
 
-    private Group group(AutoScalingGroup group, List<Listed> listed, Function<InstanceId, Instance> described) {
-        return new Group(
-                group.autoScalingGroupName(),
-                group.desiredCapacity(),
-                listed.stream()
-                        .map(one -> Ec2Instances.inGroup(described.apply(one.id()), one.lifecycle(), one.zone()))
-                        .toList(),
-                clusterMark(group));
+    private InstanceSearch instances(Node node) {
+        return new InstanceSearch(settings.ipFamily(), ec2, node);
+    }
+
+    /** An answer with an invalid value is a failure of AWS, not a bug. */
+    private static <T> Function<Throwable, T> failureOf(String action) {
+        return failure -> {
+            throw AwsFailure.from(action, failure);
+        };
     }
 
     /** Whether an earlier answer of EC2 may be reused: only for running instances with an address. */
-    private boolean canReuse(Node node, Group known, AutoScalingGroup group) {
-        Set<InstanceId> held = listed(group).stream().map(Listed::id).collect(Collectors.toSet());
-        Set<InstanceId> before = known.instances().stream().map(Instance::id).collect(Collectors.toSet());
-        return held.equals(before)
-                && (settings.proxyGroup().isPresent() || held.contains(node.id()))
+    private boolean canReuse(Node node, Group known, Group current) {
+        return ids(current).equals(ids(known))
+                && (settings.proxyGroup().isPresent() || ids(current).contains(node.id()))
                 && known.instances().stream()
-                        .allMatch(instance -> instance.state() == InstanceState.RUNNING
-                                && instance.address().isPresent());
+                        .allMatch(it -> it.state() == InstanceState.RUNNING
+                                && it.address().isPresent());
     }
 
-    private static List<Listed> listed(AutoScalingGroup group) {
-        return group.instances().stream()
-                .map(instance -> new Listed(
-                        new InstanceId(instance.instanceId()),
-                        new LifecycleState(instance.lifecycleStateAsString()),
-                        instance.availabilityZone()))
-                .toList();
+    private static Set<InstanceId> ids(Group group) {
+        return group.instances().stream().map(Instance::id).collect(Collectors.toSet());
     }
 
-    /** Adds this instance if it is in the warm pool, which the group's answer omits. */
-    private static List<Listed> withWarmSelf(List<Listed> listed, Optional<AutoScalingInstanceDetails> details) {
-        List<Listed> all = new ArrayList<>(listed);
-        details.map(self -> new Listed(
-                        new InstanceId(self.instanceId()),
-                        new LifecycleState(self.lifecycleState()),
-                        self.availabilityZone()))
-                .filter(self -> self.lifecycle().standing() == LifecycleState.Standing.NOT_YET)
-                .filter(self -> listed.stream().noneMatch(other -> other.id().equals(self.id())))
-                .ifPresent(all::add);
-        return all;
+    /** Adds what EC2 says of the group's instances. */
+    private static Group withDetails(Group group, List<Instance> inEc2) {
+        return withInstances(group, group.instances().stream().map(listed -> {
+            Instance it = inEc2.stream()
+                    .filter(other -> other.id().equals(listed.id()))
+                    .findFirst()
+                    .orElse(listed);
+            String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
+            return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone);
+        }));
     }
 
-    private Optional<ClusterMark> clusterMark(AutoScalingGroup group) {
-        return group.tags().stream()
-                .filter(tag -> settings.clusterMarkTag().equals(tag.key()))
-                .map(TagDescription::value)
-                .filter(value -> value != null && !value.isBlank())
-                .findFirst()
-                .map(ClusterMark::parse);
-    }
-
-    private CompletionStage<Found> lookUp(SdkCalls aws, Node node, Set<InstanceId> ids, Set<Address> addresses) {
-        if (addresses.isEmpty()) {
-            return byId(aws, ids).thenApply(known -> new Found(pick(known, ids), Map.of()));
-        }
-        Set<InstanceId> withSelf = new HashSet<>(ids);
-        withSelf.add(node.id());
-        return byId(aws, withSelf).thenCombine(byAddress(aws, addresses), (known, candidates) -> {
-            // Another VPC may use the same private addresses.
-            Optional<String> vpc = Optional.ofNullable(known.get(node.id())).flatMap(Described::vpc);
-            List<Described> here = candidates.stream()
-                    .filter(candidate -> vpc.isEmpty() || candidate.vpc().equals(vpc))
-                    .toList();
-            return new Found(pick(known, ids), at(here, addresses));
-        });
-    }
-
-    /** The instances with these ids that EC2 knows. */
-    private CompletionStage<Map<InstanceId, Described>> byId(SdkCalls aws, Set<InstanceId> ids) {
-        return aws.instances(BY_ID, ids.stream().map(InstanceId::value).sorted().toList())
-                .thenApply(found -> found.stream()
-                        .map(one -> Ec2Instances.describe(one, settings.ipFamily()))
-                        .collect(Collectors.toMap(
-                                one -> one.instance().id(), Function.identity(), (one, same) -> same)));
-    }
-
-    /** The instances that have one of the addresses, in whatever VPC. */
-    private CompletionStage<List<Described>> byAddress(SdkCalls aws, Set<Address> addresses) {
-        Map<String, List<String>> values = new HashMap<>();
-        for (Address address : addresses) {
-            String filter = address.isIpv6() ? BY_IPV6 : AddressForms.isIpv4(address) ? BY_IPV4 : BY_DNS_NAME;
-            String value = address.isIpv6() ? AddressForms.compressed(address) : address.host();
-            values.computeIfAbsent(filter, f -> new ArrayList<>()).add(value);
-        }
-        return values.entrySet().stream()
-                .map(entry -> aws.instances(entry.getKey(), entry.getValue()))
-                .reduce(SdkCalls::both)
-                .orElseThrow()
-                .thenApply(found -> found.stream()
-                        .map(one -> Ec2Instances.describe(one, settings.ipFamily()))
-                        .toList());
-    }
-
-    private static Map<InstanceId, Instance> pick(Map<InstanceId, Described> known, Set<InstanceId> ids) {
-        Map<InstanceId, Instance> picked = new HashMap<>();
-        ids.forEach(id -> picked.put(id, instance(known, id)));
-        return picked;
-    }
-
-    private static Map<Address, Instance> at(List<Described> candidates, Set<Address> addresses) {
-        Map<Address, Instance> there = new HashMap<>();
-        for (Described candidate : candidates) {
-            addresses.stream()
-                    .filter(candidate.instance()::isAt)
-                    .forEach(address -> there.put(address, candidate.instance()));
-        }
-        return there;
-    }
-
-    private static Instance instance(Map<InstanceId, Described> known, InstanceId id) {
-        return Optional.ofNullable(known.get(id)).map(Described::instance).orElseGet(() -> Ec2Instances.notFound(id));
+    private static Group withInstances(Group group, Stream<Instance> instances) {
+        return new Group(group.name(), group.desiredCapacity(), instances.toList(), group.clusterMark());
     }
 }

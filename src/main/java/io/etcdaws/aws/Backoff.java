@@ -16,18 +16,12 @@ record Backoff(Duration base, Duration max) {
     private static final int MAX_DOUBLINGS = 20;
 
     /** How much higher the limit is after throttling. */
-    private static final int PATIENCE = 4;
+    private static final int THROTTLING_FACTOR = 4;
 
-    /**
-     * The pause after a failure.
-     *
-     * @param failures the number of failed attempts
-     * @param patient whether AWS throttled the call: then the pause is longer
-     */
-    Duration after(int failures, boolean patient, RandomGenerator random) {
-        long first = patient ? base.toMillis() * PATIENCE : base.toMillis();
+    Duration after(int failures, boolean throttled, RandomGenerator random) {
+        long first = throttled ? base.toMillis() * THROTTLING_FACTOR : base.toMillis();
         long limit = Math.min(max.toMillis(), first << Math.min(failures - 1, MAX_DOUBLINGS));
-        long least = patient ? limit / 2 : Math.min(1, limit);
+        long least = throttled ? limit / 2 : Math.min(1, limit);
         return Duration.ofMillis(least + random.nextLong(limit - least + 1));
     }
 

@@ -1,5 +1,7 @@
 package io.etcdaws.aws;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
@@ -8,22 +10,23 @@ import io.etcdaws.membership.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Reads the group and looks up instances, with retries. Equal requests share one call. A light scan needs only one call
+ * Reads the group and looks up instances, with retries. Equal scans share one call. A light scan needs only one call
  * if the instances have not changed.
  */
 public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
@@ -73,46 +76,28 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}
 
-    private record ScanQuestion(Node node, Depth depth) {
-        ScanQuestion inFull() {
-            return new ScanQuestion(node, Depth.FULL);
-        }
-    }
+    private record Request(Node node, Depth depth) {}
 
-    private record InstancesQuestion(Node node, Set<InstanceId> ids, Set<Address> addresses) {}
+    private record Cached(ScanReply reply, Instant at) {}
 
     private final GroupSource source;
     private final InstantSource clock;
-    private final Duration maxAge;
-    private final TimerScheduler<Command> timers;
-    private final Inquiries<ScanQuestion, ScanReply> scans;
-    private final Inquiries<InstancesQuestion, LookUpReply> lookUps;
-    private Optional<Answer> last = Optional.empty();
-    private Optional<Answer> lastFull = Optional.empty();
+    private final Retrier<Command> retrier;
+    private final Map<Request, List<ActorRef<ScanReply>>> waiting = new HashMap<>();
+    private final Map<Node, Cached> last = new HashMap<>();
+    private final Map<Node, Cached> lastFull = new HashMap<>();
 
-    /** The last answer about the group. */
-    private record Answer(Node node, ScanReply reply, Instant at) {}
-
-    private GroupScanner(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            GroupSource source,
-            AwsSettings settings,
-            InstantSource clock,
-            RandomGenerator random) {
-        super(context);
+    private GroupScanner(GroupSource source, InstantSource clock, Retrier<Command> retrier) {
+        super(retrier.context());
         this.source = source;
         this.clock = clock;
-        this.maxAge = settings.scanMaxAge();
-        this.timers = timers;
-        this.scans = new Inquiries<>(settings, random);
-        this.lookUps = new Inquiries<>(settings, random);
+        this.retrier = retrier;
     }
 
     public static Behavior<Command> create(
             GroupSource source, AwsSettings settings, InstantSource clock, RandomGenerator random) {
-        return Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new GroupScanner(context, timers, source, settings, clock, random)));
+        return Behaviors.setup(context -> Behaviors.withTimers(timers ->
+                new GroupScanner(source, clock, new Retrier<>(context, timers, Then::new, settings, random))));
     }
 
     @Override
@@ -124,126 +109,93 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
                 .build();
     }
 
-    private Behavior<Command> onScan(Scan scan) {
-        Optional<Answer> known = scan.depth() == Depth.LIGHT ? last : lastFull;
-        Optional<Answer> young = known.filter(answer -> isOf(answer, scan.node(), maxAge));
-        if (young.isPresent()) {
-            scan.replyTo().tell(young.get().reply());
-            return this;
-        }
-        ScanQuestion question = question(scan);
-        if (scans.join(question, scan.replyTo())) {
-            callForGroup(question);
-        }
-        return this;
-    }
-
-    /** A light scan waits for a full one that is under way. */
-    private ScanQuestion question(Scan scan) {
-        ScanQuestion question = new ScanQuestion(scan.node(), scan.depth());
-        return scans.isOpen(question.inFull()) ? question.inFull() : question;
-    }
-
-    private boolean isOf(Answer answer, Node node, Duration age) {
-        Instant now = clock.instant();
-        // The age is negative if the clock was changed.
-        return answer.node().equals(node)
-                && !answer.at().isAfter(now)
-                && answer.at().plus(age).isAfter(now);
-    }
-
     private Behavior<Command> onThen(Then then) {
         then.action().run();
         return this;
     }
 
-    private void callForGroup(ScanQuestion question) {
-        Instant askedAt = clock.instant();
-        Optional<Group> reusable = reusable(question.node());
-        if (question.depth() == Depth.BRIEF) {
-            pipe(question, askedAt, source.glance(question.node()).thenApply(Optional::of));
-        } else if (question.depth() == Depth.FULL) {
-            pipe(question, askedAt, source.scan(question.node()).thenApply(Optional::of));
-        } else if (reusable.isPresent()) {
-            pipe(question, askedAt, source.rescan(question.node(), reusable.get()));
-        } else {
-            askInFull(question);
-        }
-    }
-
-    /** The last full answer, however old. */
-    private Optional<Group> reusable(Node node) {
-        return lastFull.filter(answer -> answer.node().equals(node))
-                .flatMap(answer ->
-                        answer.reply() instanceof Scanned scanned ? Optional.of(scanned.group()) : Optional.empty());
-    }
-
-    private void pipe(ScanQuestion question, Instant askedAt, CompletionStage<Optional<Group>> call) {
-        await(
-                call,
-                group -> group.ifPresentOrElse(
-                        same -> conclude(question, new Scanned(same, askedAt)), () -> askInFull(question)),
-                failure -> groupCallFailed(question, failure));
-    }
-
-    private <T> void await(CompletionStage<T> call, Consumer<T> answered, Consumer<AwsFailure> failed) {
-        getContext()
-                .pipeToSelf(
-                        call,
-                        (answer, failure) -> new Then(
-                                failure == null
-                                        ? () -> answered.accept(answer)
-                                        : () -> failed.accept(AwsFailure.unwrap(failure))));
-    }
-
-    private void askInFull(ScanQuestion question) {
-        ScanQuestion full = question.inFull();
-        if (scans.move(question, full)) {
-            callForGroup(full);
-        }
-    }
-
-    private void groupCallFailed(ScanQuestion question, AwsFailure failure) {
-        if (failure.kind().isAboutGroup()) {
-            conclude(question, new ScanFailed(failure));
-        } else if (question.depth() == Depth.BRIEF) {
-            scans.close(question, new ScanFailed(failure));
-        } else {
-            scans.failed(
-                    question,
-                    failure,
-                    wait -> timers.startSingleTimer(question, new Then(() -> callForGroup(question)), wait),
-                    new ScanFailed(failure));
-        }
-    }
-
-    private void conclude(ScanQuestion question, ScanReply reply) {
-        Optional<Answer> answer = Optional.of(new Answer(question.node(), reply, clock.instant()));
-        if (question.depth() != Depth.BRIEF) {
-            last = answer;
-        }
-        if (question.depth() == Depth.FULL) {
-            lastFull = answer;
-        }
-        scans.close(question, reply);
-    }
-
     private Behavior<Command> onLookUp(LookUp lookUp) {
-        InstancesQuestion question = new InstancesQuestion(lookUp.node(), lookUp.ids(), lookUp.addresses());
-        if (lookUps.join(question, lookUp.replyTo())) {
-            callForInstances(question);
+        retrier.call(
+                () -> source.lookUp(lookUp.node(), lookUp.ids(), lookUp.addresses()),
+                found -> lookUp.replyTo().tell(new LookedUp(found.byId(), found.byAddress(), clock.instant())),
+                failure -> lookUp.replyTo().tell(new LookUpFailed(failure)));
+        return this;
+    }
+
+    private Behavior<Command> onScan(Scan scan) {
+        Cached cached = (scan.depth() == Depth.LIGHT ? last : lastFull).get(scan.node());
+        if (cached != null && isRecent(cached)) {
+            scan.replyTo().tell(cached.reply());
+        } else {
+            // A full scan that is under way answers every request.
+            Request full = new Request(scan.node(), Depth.FULL);
+            enqueue(waiting.containsKey(full) ? full : new Request(scan.node(), scan.depth()), scan.replyTo());
         }
         return this;
     }
 
-    private void callForInstances(InstancesQuestion question) {
-        await(
-                source.lookUp(question.node(), question.ids(), question.addresses()),
-                found -> lookUps.close(question, new LookedUp(found.byId(), found.byAddress(), clock.instant())),
-                failure -> lookUps.failed(
-                        question,
-                        failure,
-                        wait -> timers.startSingleTimer(question, new Then(() -> callForInstances(question)), wait),
-                        new LookUpFailed(failure)));
+    /** The age is negative if the clock was changed. */
+    private boolean isRecent(Cached cached) {
+        Duration age = Duration.between(cached.at(), clock.instant());
+        return !age.isNegative() && age.compareTo(retrier.settings().scanMaxAge()) < 0;
+    }
+
+    private void enqueue(Request request, ActorRef<ScanReply> replyTo) {
+        List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, it -> new ArrayList<>());
+        askers.add(replyTo);
+        if (askers.size() > 1) {
+            return;
+        }
+        if (request.depth() == Depth.BRIEF) {
+            retrier.callOnce(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
+        } else {
+            retrier.call(() -> read(request), scan -> onAnswer(request, scan), why -> onFailure(request, why));
+        }
+    }
+
+    /** Empty if a full scan is needed. A light scan builds on the last full one, however old. */
+    private CompletionStage<Optional<Scanned>> read(Request request) {
+        Instant askedAt = clock.instant();
+        Node node = request.node();
+        Cached full = lastFull.get(node);
+        CompletionStage<Optional<Group>> call = switch (request.depth()) {
+            case BRIEF -> source.glance(node).thenApply(Optional::of);
+            case FULL -> source.scan(node).thenApply(Optional::of);
+            case LIGHT ->
+                full != null && full.reply() instanceof Scanned known
+                        ? source.rescan(node, known.group())
+                        : completedFuture(Optional.empty());
+        };
+        return call.thenApply(found -> found.map(group -> new Scanned(group, askedAt)));
+    }
+
+    private void onAnswer(Request request, Optional<Scanned> scanned) {
+        if (scanned.isPresent()) {
+            cache(request, scanned.get());
+            dequeue(request).forEach(replyTo -> replyTo.tell(scanned.get()));
+        } else {
+            dequeue(request).forEach(replyTo -> enqueue(new Request(request.node(), Depth.FULL), replyTo));
+        }
+    }
+
+    private void onFailure(Request request, AwsFailure failure) {
+        if (failure.kind().isAboutGroup()) {
+            cache(request, new ScanFailed(failure));
+        }
+        dequeue(request).forEach(replyTo -> replyTo.tell(new ScanFailed(failure)));
+    }
+
+    private List<ActorRef<ScanReply>> dequeue(Request request) {
+        return Objects.requireNonNull(waiting.remove(request));
+    }
+
+    private void cache(Request request, ScanReply reply) {
+        Cached cached = new Cached(reply, clock.instant());
+        if (request.depth() != Depth.BRIEF) {
+            last.put(request.node(), cached);
+        }
+        if (request.depth() == Depth.FULL) {
+            lastFull.put(request.node(), cached);
+        }
     }
 }

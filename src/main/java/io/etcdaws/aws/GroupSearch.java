@@ -1,130 +1,168 @@
 package io.etcdaws.aws;
 
-import static io.etcdaws.aws.SdkCalls.DESCRIBE_GROUPS;
-import static io.etcdaws.aws.SdkCalls.DESCRIBE_GROUP_INSTANCES;
-
 import io.etcdaws.aws.AwsFailure.Kind;
+import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.Group;
+import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
+import io.etcdaws.membership.InstanceState;
+import io.etcdaws.membership.LifecycleState;
+import io.etcdaws.membership.LifecycleState.Standing;
 import io.etcdaws.membership.Node;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 import software.amazon.awssdk.services.autoscaling.model.AutoScalingInstanceDetails;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsRequest;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingGroupsResponse;
+import software.amazon.awssdk.services.autoscaling.model.DescribeAutoScalingInstancesResponse;
+import software.amazon.awssdk.services.autoscaling.model.Filter;
+import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 
-/** Finds the auto scaling group of the members. */
-record GroupSearch(AwsSettings settings, SdkCalls aws, Node node) {
-    /**
-     * The group.
-     *
-     * @param self this instance's own state, if it was read
-     */
-    record Found(AutoScalingGroup group, Optional<AutoScalingInstanceDetails> self) {}
+/** Finds the auto scaling group of the members. Its instances lack what only EC2 knows: their states and addresses. */
+record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> autoScaling, Node node) {
+    static final String DESCRIBE_GROUPS = "autoscaling:DescribeAutoScalingGroups";
+    private static final String DESCRIBE_INSTANCES = "autoscaling:DescribeAutoScalingInstances";
+    private static final int PAGE_SIZE = 100;
 
     /** Fails with {@link AwsFailure} if there is no group, more than one, or one without this instance. */
-    CompletionStage<Found> find() {
+    CompletionStage<Group> find() {
         if (settings.proxyGroup().isPresent()) {
-            return proxied(settings.proxyGroup().get()).thenApply(group -> new Found(group, Optional.empty()));
+            String text = settings.proxyGroup().get();
+            return settings.byTag() ? tagged(text).thenApply(groups -> onlyTagged(groups, text)) : requireNamed(text);
         }
-        CompletionStage<Optional<AutoScalingInstanceDetails>> self = aws.groupInstance(
-                        node.id().value())
-                .thenApply(found -> found.stream().findFirst());
-        if (settings.groupName().isPresent()) {
-            // Both calls run at once.
-            return self.thenCombine(named(settings.groupName().get()), this::configured);
-        }
-        return self.thenCompose(this::own);
+        CompletionStage<Optional<AutoScalingInstanceDetails>> self = describeSelf();
+        // With a configured name, both calls run at once.
+        CompletionStage<Group> group =
+                settings.groupName().map(this::requireNamed).orElseGet(() -> self.thenCompose(this::ownGroup));
+        return self.thenCombine(group, this::withSelf);
     }
 
     /** Reads the group again with one call; empty if it was not found. */
-    CompletionStage<Optional<AutoScalingGroup>> again(String name) {
-        return settings.proxyGroup()
-                .filter(text -> settings.byTag())
-                .map(this::tagged)
-                .orElseGet(() -> aws.groupsNamed(name))
-                .thenApply(
-                        groups -> groups.size() == 1 ? Optional.of(groups.get(0)) : Optional.<AutoScalingGroup>empty())
-                .thenApply(only -> only.filter(group -> name.equals(group.autoScalingGroupName())));
-    }
-
-    private CompletionStage<Found> own(Optional<AutoScalingInstanceDetails> self) {
-        String name = self.map(AutoScalingInstanceDetails::autoScalingGroupName)
-                .orElseThrow(() -> AwsFailure.of(
-                        Kind.NOT_IN_GROUP,
-                        DESCRIBE_GROUP_INSTANCES,
-                        DESCRIBE_GROUP_INSTANCES + ": instance " + node.id() + " is not in an auto scaling group in"
-                                + " region "
-                                + node.region() + ". Attach it to one. If it should not be a member, set PROXY_ASG to"
-                                + " the group of the members"));
-        return named(name).thenApply(group -> new Found(group, self));
-    }
-
-    private Found configured(Optional<AutoScalingInstanceDetails> self, AutoScalingGroup group) {
-        Optional<String> actual = self.map(AutoScalingInstanceDetails::autoScalingGroupName);
-        boolean holds =
-                actual.map(name -> name.equals(group.autoScalingGroupName())).orElseGet(() -> holds(group, node.id()));
-        if (holds) {
-            return new Found(group, self);
-        }
-        throw AwsFailure.of(
-                Kind.NOT_IN_GROUP,
-                DESCRIBE_GROUP_INSTANCES,
-                DESCRIBE_GROUP_INSTANCES + ": instance " + node.id() + " is not in the configured group '"
-                        + group.autoScalingGroupName() + "' but in "
-                        + actual.map(name -> "'" + name + "'").orElse("none")
-                        + ". Correct the configured name, or remove it");
-    }
-
-    private static boolean holds(AutoScalingGroup group, InstanceId id) {
-        return group.instances().stream().anyMatch(instance -> id.value().equals(instance.instanceId()));
-    }
-
-    private CompletionStage<AutoScalingGroup> proxied(String text) {
-        return settings.byTag() ? tagged(text).thenApply(groups -> onlyTagged(groups, text)) : named(text);
-    }
-
-    private CompletionStage<AutoScalingGroup> named(String name) {
-        return aws.groupsNamed(name)
+    CompletionStage<Optional<Group>> findAgain(String name) {
+        Optional<String> tag = settings.proxyGroup().filter(text -> settings.byTag());
+        return (tag.isPresent() ? tagged(tag.get()) : named(name))
                 .thenApply(groups -> groups.stream()
-                        .filter(group -> name.equals(group.autoScalingGroupName()))
                         .findFirst()
-                        .orElseThrow(() -> AwsFailure.of(
-                                Kind.NOT_FOUND,
-                                DESCRIBE_GROUPS,
-                                DESCRIBE_GROUPS + ": there is no auto scaling group '" + name
-                                        + "' in this account in region " + node.region()
-                                        + ". Check the name and the region")));
+                        .filter(group -> groups.size() == 1 && group.name().equals(name)));
     }
 
-    /** The groups that have a tag with that value. */
-    private CompletionStage<List<AutoScalingGroup>> tagged(String value) {
-        return aws.groupsTagged(value)
-                .thenApply(candidates -> candidates.stream()
-                        // AWS treats these characters as wildcards.
-                        .filter(group -> group.tags().stream().anyMatch(tag -> value.equals(tag.value())))
-                        .toList());
+    /** Empty if this instance is in no group. */
+    private CompletionStage<Optional<AutoScalingInstanceDetails>> describeSelf() {
+        String id = node.id().value();
+        return autoScaling
+                .list(
+                        node,
+                        DESCRIBE_INSTANCES,
+                        (client, token) -> client.describeAutoScalingInstances(
+                                it -> it.instanceIds(id).nextToken(token)),
+                        DescribeAutoScalingInstancesResponse::autoScalingInstances)
+                .thenApply(Stream::findFirst);
     }
 
-    private AutoScalingGroup onlyTagged(List<AutoScalingGroup> groups, String value) {
+    private CompletionStage<Group> ownGroup(Optional<AutoScalingInstanceDetails> self) {
+        if (self.isEmpty()) {
+            throw notIn("an auto scaling group in region " + node.region()
+                    + ". Attach it to one. If it should not be a member, set PROXY_ASG to the group of the members");
+        }
+        return requireNamed(self.get().autoScalingGroupName());
+    }
+
+    /** Checks that this instance is in the group. Adds it if it is in the warm pool, which the group's answer omits. */
+    private Group withSelf(Optional<AutoScalingInstanceDetails> self, Group group) {
+        boolean isListed = group.find(node.id()).isPresent();
+        Optional<String> actual = self.map(AutoScalingInstanceDetails::autoScalingGroupName);
+        if (!actual.map(group.name()::equals).orElse(isListed)) {
+            throw notIn("the configured group '" + group.name() + "' but in "
+                    + actual.map(name -> "'" + name + "'").orElse("none")
+                    + ". Correct the configured name, or remove it");
+        }
+        List<Instance> all = new ArrayList<>(group.instances());
+        self.filter(it -> !isListed && new LifecycleState(it.lifecycleState()).standing() == Standing.NOT_YET)
+                .ifPresent(it -> all.add(toInstance(it.instanceId(), it.lifecycleState(), it.availabilityZone())));
+        return new Group(group.name(), group.desiredCapacity(), all, group.clusterMark());
+    }
+
+    private CompletionStage<Group> requireNamed(String name) {
+        return named(name).thenApply(groups -> {
+            if (groups.isEmpty()) {
+                throw notFound("there is no auto scaling group '" + name + "' in this account in region "
+                        + node.region() + ". Check the name and the region");
+            }
+            return groups.get(0);
+        });
+    }
+
+    private Group onlyTagged(List<Group> groups, String value) {
         if (groups.isEmpty()) {
-            throw AwsFailure.of(
-                    Kind.NOT_FOUND,
-                    DESCRIBE_GROUPS,
-                    DESCRIBE_GROUPS + ": no auto scaling group in region " + node.region()
-                            + " has a tag with the value '" + value + "'. Check PROXY_ASG and the region");
+            throw notFound("no auto scaling group in region " + node.region() + " has a tag with the value '" + value
+                    + "'. Check PROXY_ASG and the region");
         }
         if (groups.size() > 1) {
-            String names = groups.stream()
-                    .map(AutoScalingGroup::autoScalingGroupName)
-                    .sorted()
-                    .collect(Collectors.joining(", "));
+            String names = groups.stream().map(Group::name).sorted().collect(Collectors.joining(", "));
             throw AwsFailure.of(
                     Kind.AMBIGUOUS,
-                    DESCRIBE_GROUPS,
                     DESCRIBE_GROUPS + ": " + groups.size() + " auto scaling groups have a tag with the value '" + value
                             + "': " + names + ". Set PROXY_ASG to the name of one, and remove ASG_BY_TAG");
         }
         return groups.get(0);
+    }
+
+    private AwsFailure notIn(String where) {
+        return AwsFailure.of(Kind.NOT_IN_GROUP, DESCRIBE_INSTANCES + ": instance " + node.id() + " is not in " + where);
+    }
+
+    private static AwsFailure notFound(String message) {
+        return AwsFailure.of(Kind.NOT_FOUND, DESCRIBE_GROUPS + ": " + message);
+    }
+
+    private CompletionStage<List<Group>> named(String name) {
+        return describe(it -> it.autoScalingGroupNames(name), group -> name.equals(group.autoScalingGroupName()));
+    }
+
+    /** Compares the tags again, because AWS treats some characters as wildcards. */
+    private CompletionStage<List<Group>> tagged(String value) {
+        return describe(
+                it -> it.filters(
+                        Filter.builder().name("tag-value").values(value).build()),
+                group -> group.tags().stream().anyMatch(tag -> value.equals(tag.value())));
+    }
+
+    private CompletionStage<List<Group>> describe(
+            Consumer<DescribeAutoScalingGroupsRequest.Builder> select, Predicate<AutoScalingGroup> matches) {
+        return autoScaling
+                .list(
+                        node,
+                        DESCRIBE_GROUPS,
+                        (client, token) -> client.describeAutoScalingGroups(
+                                it -> select.accept(it.maxRecords(PAGE_SIZE).nextToken(token))),
+                        DescribeAutoScalingGroupsResponse::autoScalingGroups)
+                .thenApply(groups -> groups.filter(matches).map(this::toGroup).toList());
+    }
+
+    private Group toGroup(AutoScalingGroup group) {
+        List<Instance> instances = group.instances().stream()
+                .map(it -> toInstance(it.instanceId(), it.lifecycleStateAsString(), it.availabilityZone()))
+                .toList();
+        Optional<ClusterMark> mark = group.tags().stream()
+                .filter(tag -> settings.clusterMarkTag().equals(tag.key()))
+                .map(TagDescription::value)
+                .filter(value -> value != null && !value.isBlank())
+                .findFirst()
+                .map(ClusterMark::parse);
+        return new Group(group.autoScalingGroupName(), group.desiredCapacity(), instances, mark);
+    }
+
+    private static Instance toInstance(String id, String state, String zone) {
+        Optional<LifecycleState> lifecycle = Optional.of(new LifecycleState(state));
+        return new Instance(new InstanceId(id), lifecycle, InstanceState.NOT_FOUND, Optional.empty(), Set.of(), zone);
     }
 }

@@ -1,22 +1,30 @@
 package io.etcdaws.aws;
 
+import static io.etcdaws.aws.AwsFailure.Kind.OTHER;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.etcdaws.aws.AwsSettings.IpFamily;
+import io.etcdaws.aws.PooledHttp.Response;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Notice.Kind;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -46,28 +54,21 @@ public final class ImdsClient implements InstanceMetadata {
     /** The answers of a service without IMDSv2. */
     private static final Set<Integer> NO_TOKENS_HERE = Set.of(403, 404, 405);
 
-    private final ActorSystem<?> system;
     private final AwsSettings settings;
     private final PooledHttp http;
     private final String base;
 
-    /** The last token, if one was requested. */
-    private volatile Optional<Pass> kept = Optional.empty();
+    /** The header with the last token; no header if the service needs none. Empty until the service was asked. */
+    private volatile Optional<List<HttpHeader>> authorization = Optional.empty();
 
-    private record Reply(int status, String body) {}
-
-    /** A token, or the knowledge that the service needs none. */
-    private record Pass(Optional<String> token) {}
-
-    private ImdsClient(ActorSystem<?> system, AwsSettings settings, PooledHttp http) {
-        this.system = system;
+    private ImdsClient(AwsSettings settings, PooledHttp http) {
         this.settings = settings;
         this.http = http;
         this.base = settings.metadataEndpoint().toString().replaceAll("/+$", "");
     }
 
     public static ImdsClient create(ActorSystem<?> system, AwsSettings settings) {
-        return new ImdsClient(system, settings, new PooledHttp(system, settings.metadataTimeout()));
+        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout()));
     }
 
     @Override
@@ -81,109 +82,75 @@ public final class ImdsClient implements InstanceMetadata {
     @Override
     public CompletionStage<Optional<Notice>> notice() {
         // The strongest notice first; the weaker ones are then not needed.
-        return ending().thenCompose(ending -> ending.isPresent() ? completed(ending) : spotAction())
-                .thenCompose(found -> found.isPresent() ? completed(found) : rebalance());
+        return readNotice(TARGET_STATE, this::termination)
+                .thenCompose(found ->
+                        found.isPresent() ? completedFuture(found) : readNotice(SPOT_ACTION, this::interruption))
+                .thenCompose(
+                        found -> found.isPresent() ? completedFuture(found) : readNotice(REBALANCE, this::rebalance));
     }
 
-    private static CompletionStage<Optional<Notice>> completed(Optional<Notice> notice) {
-        return CompletableFuture.completedFuture(notice);
+    private CompletionStage<Optional<Notice>> readNotice(String path, Function<String, Optional<Notice>> parse) {
+        return get(path).thenApply(reply -> reply.status() == 404 ? Optional.empty() : parse.apply(body(path, reply)));
     }
 
-    private CompletionStage<Optional<Notice>> ending() {
-        return getIfAny(TARGET_STATE)
-                .thenApply(text -> text.filter(state -> ENDS.contains(lifecycleState(state)))
-                        .map(state -> new Notice(
-                                Kind.TERMINATING,
-                                "the auto scaling group is terminating this instance (target lifecycle state " + state
-                                        + ")")));
+    private Optional<Notice> termination(String state) {
+        requireForm(TARGET_STATE, state, LIFECYCLE_FORM, "a lifecycle state");
+        String text = "the auto scaling group is terminating this instance (target lifecycle state " + state + ")";
+        return ENDS.contains(state) ? Optional.of(new Notice(Kind.TERMINATING, text)) : Optional.empty();
     }
 
-    private CompletionStage<Optional<Notice>> spotAction() {
-        return getIfAny(SPOT_ACTION)
-                .thenApply(text -> text.map(body -> {
-                    JsonObject document = document(SPOT_ACTION, body);
-                    String action = required(SPOT_ACTION, document, "action");
-                    // After a stop or hibernation, an instance returns.
-                    Kind kind = action.equals("terminate") ? Kind.INTERRUPTED : Kind.AT_RISK;
-                    String time = text(document, "time").map(at -> " at " + at).orElse("");
-                    return new Notice(kind, "EC2 will " + action + " this spot instance" + time);
-                }));
+    private Optional<Notice> interruption(String body) {
+        JsonObject document = document(SPOT_ACTION, body);
+        String action = required(SPOT_ACTION, document, "action");
+        // After a stop or hibernation, an instance returns.
+        Kind kind = action.equals("terminate") ? Kind.INTERRUPTED : Kind.AT_RISK;
+        String time = text(document, "time").map(at -> " at " + at).orElse("");
+        return Optional.of(new Notice(kind, "EC2 will " + action + " this spot instance" + time));
     }
 
-    private CompletionStage<Optional<Notice>> rebalance() {
-        return getIfAny(REBALANCE)
-                .thenApply(text -> text.map(body -> {
-                    String time = text(document(REBALANCE, body), "noticeTime")
-                            .map(at -> " since " + at)
-                            .orElse("");
-                    return new Notice(Kind.AT_RISK, "EC2 recommends replacing this spot instance" + time);
-                }));
-    }
-
-    /** Empty if the path does not exist. */
-    private CompletionStage<Optional<String>> getIfAny(String path) {
-        return get(path).thenApply(reply -> reply.status() == 404 ? Optional.empty() : Optional.of(body(path, reply)));
+    private Optional<Notice> rebalance(String body) {
+        JsonObject document = document(REBALANCE, body);
+        String time = text(document, "noticeTime").map(at -> " since " + at).orElse("");
+        return Optional.of(new Notice(Kind.AT_RISK, "EC2 recommends replacing this spot instance" + time));
     }
 
     /** Retries once with a new token if the old one has expired. */
-    private CompletionStage<Reply> get(String path) {
-        try {
-            Optional<Pass> pass = kept;
-            return pass.isEmpty()
-                    ? renewed().thenCompose(fresh -> get(path, fresh))
-                    : get(path, pass.get())
-                            .thenCompose(reply -> reply.status() == 401
-                                    ? renewed().thenCompose(fresh -> get(path, fresh))
-                                    : CompletableFuture.completedFuture(reply));
-        } catch (RuntimeException e) {
-            String message = "cannot read the instance metadata at " + base + ": " + e.getMessage()
-                    + "; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
-            return CompletableFuture.failedFuture(new MetadataFailure(message, false, e));
+    private CompletionStage<Response> get(String path) {
+        Optional<List<HttpHeader>> known = authorization;
+        if (known.isEmpty()) {
+            return getWithNewToken(path);
         }
+        return send(HttpMethods.GET, path, known.get())
+                .thenCompose(reply -> reply.status() == 401 ? getWithNewToken(path) : completedFuture(reply));
     }
 
-    private CompletionStage<Pass> renewed() {
-        HttpRequest request = HttpRequest.PUT(base + TOKEN)
-                .addHeader(RawHeader.create("X-aws-ec2-metadata-token-ttl-seconds", "" + TOKEN_SECONDS));
-        return ask(TOKEN, request).thenApply(reply -> {
+    private CompletionStage<Response> getWithNewToken(String path) {
+        HttpHeader lifetime = RawHeader.create("X-aws-ec2-metadata-token-ttl-seconds", "" + TOKEN_SECONDS);
+        return send(HttpMethods.PUT, TOKEN, List.of(lifetime)).thenCompose(reply -> {
             boolean needsNone = NO_TOKENS_HERE.contains(reply.status()) && settings.metadataV1Allowed();
-            Pass pass = new Pass(needsNone ? Optional.empty() : Optional.of(token(reply)));
-            kept = Optional.of(pass);
-            return pass;
+            List<HttpHeader> headers = needsNone ? List.of() : List.of(tokenHeader(body(TOKEN, reply)));
+            authorization = Optional.of(headers);
+            return send(HttpMethods.GET, path, headers);
         });
     }
 
-    private String token(Reply reply) {
-        String token = body(TOKEN, reply);
-        if (!TOKEN_FORM.matcher(token).matches()) {
-            throw unusable(TOKEN, token, "a token");
+    private HttpHeader tokenHeader(String token) {
+        requireForm(TOKEN, token, TOKEN_FORM, "a token");
+        return RawHeader.create("X-aws-ec2-metadata-token", token);
+    }
+
+    private CompletionStage<Response> send(HttpMethod method, String path, List<HttpHeader> headers) {
+        try {
+            HttpRequest request =
+                    HttpRequest.create(base + path).withMethod(method).withHeaders(headers);
+            return http.send(request, MAX_BODY_BYTES).exceptionally(failure -> {
+                throw unreachable(path, AwsFailure.causeOf(failure));
+            });
+        } catch (RuntimeException e) {
+            String message = "cannot read the instance metadata at " + base + ": " + e.getMessage()
+                    + "; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
+            return CompletableFuture.failedFuture(new AwsFailure(OTHER, message, false, e));
         }
-        return token;
-    }
-
-    private CompletionStage<Reply> get(String path, Pass pass) {
-        HttpRequest plain = HttpRequest.GET(base + path);
-        return ask(
-                path,
-                pass.token()
-                        .map(text -> plain.addHeader(RawHeader.create("X-aws-ec2-metadata-token", text)))
-                        .orElse(plain));
-    }
-
-    private CompletionStage<Reply> ask(String path, HttpRequest request) {
-        String origin = PooledHttp.origin(request);
-        return http.send(request)
-                .thenCompose(answer -> answer.response()
-                        .entity()
-                        .toStrict(answer.left().toMillis(), MAX_BODY_BYTES, system)
-                        .thenApplyAsync(
-                                entity -> new Reply(
-                                        answer.response().status().intValue(),
-                                        entity.getData().utf8String().trim()),
-                                system.executionContext()))
-                .exceptionally(failure -> {
-                    throw unreachable(path, origin, failure);
-                });
     }
 
     private CompletionStage<Address> address(JsonObject document) {
@@ -200,9 +167,7 @@ public final class ImdsClient implements InstanceMetadata {
     private Node node(JsonObject document, Address address) {
         String id = required(IDENTITY, document, "instanceId");
         String region = settings.region().orElseGet(() -> required(IDENTITY, document, "region"));
-        if (!REGION_FORM.matcher(region).matches()) {
-            throw unusable(IDENTITY, region, "a region");
-        }
+        requireForm(IDENTITY, region, REGION_FORM, "a region");
         try {
             return new Node(new InstanceId(id), address, region, required(IDENTITY, document, "availabilityZone"));
         } catch (IllegalArgumentException e) {
@@ -212,14 +177,10 @@ public final class ImdsClient implements InstanceMetadata {
 
     private JsonObject document(String path, String body) {
         try {
-            JsonElement json = JsonParser.parseString(body);
-            if (json.isJsonObject()) {
-                return json.getAsJsonObject();
-            }
-        } catch (JsonParseException e) {
-            // Reported below, with the received text.
+            return JsonParser.parseString(body).getAsJsonObject();
+        } catch (JsonParseException | IllegalStateException e) {
+            throw unusable(path, body, "a JSON document");
         }
-        throw unusable(path, body, "a JSON document");
     }
 
     private String required(String path, JsonObject document, String field) {
@@ -235,37 +196,27 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     private Address literal(String path, String text, boolean ipv6) {
-        try {
-            Address address = Address.parse(text);
-            if (address.isIpv6() == ipv6 && (ipv6 || AddressForms.isIpv4(address))) {
-                return address;
-            }
-        } catch (IllegalArgumentException e) {
-            // Reported below, with the received text.
-        }
-        throw unusable(path, text, ipv6 ? "an IPv6 address" : "an IPv4 address");
+        return Ec2Instance.parse(text)
+                .filter(address -> !address.isName() && address.isIpv6() == ipv6)
+                .orElseThrow(() -> unusable(path, text, ipv6 ? "an IPv6 address" : "an IPv4 address"));
     }
 
-    private String lifecycleState(String text) {
-        if (!LIFECYCLE_FORM.matcher(text).matches()) {
-            throw unusable(TARGET_STATE, text, "a lifecycle state");
+    private void requireForm(String path, String text, Pattern form, String wanted) {
+        if (!form.matcher(text).matches()) {
+            throw unusable(path, text, wanted);
         }
-        return text;
     }
 
-    private String body(String path, Reply reply) {
+    private String body(String path, Response reply) {
         if (reply.status() != 200) {
-            throw refused(path, reply.status());
+            String message = "the instance metadata service answered " + reply.status() + " to " + base + path + ": ";
+            throw new AwsFailure(OTHER, message + advice(path, reply.status()), reply.status() >= 500, null);
         }
-        if (reply.body().isEmpty() || reply.body().equals("null")) {
-            throw unusable(path, reply.body(), "a value");
+        String body = reply.body().utf8String().trim();
+        if (body.isEmpty() || body.equals("null")) {
+            throw unusable(path, body, "a value");
         }
-        return reply.body();
-    }
-
-    private MetadataFailure refused(String path, int status) {
-        String message = "the instance metadata service answered " + status + " to " + base + path + ": ";
-        return new MetadataFailure(message + advice(path, status), status >= 500, null);
+        return body;
     }
 
     private String advice(String path, int status) {
@@ -288,25 +239,16 @@ public final class ImdsClient implements InstanceMetadata {
         return "check AWS_EC2_METADATA_SERVICE_ENDPOINT";
     }
 
-    private MetadataFailure unusable(String path, String got, String wanted) {
-        String shown = got.length() > MAX_SHOWN ? got.substring(0, MAX_SHOWN) + "…" : got;
-        return new MetadataFailure(
-                "the instance metadata at " + base + path + " should contain " + wanted + ", not '" + shown
-                        + "'; check AWS_EC2_METADATA_SERVICE_ENDPOINT",
-                false,
-                null);
+    private AwsFailure unusable(String path, String got, String wanted) {
+        String message = "the instance metadata at " + base + path + " should contain " + wanted + ", not '"
+                + AwsFailure.shorten(got, MAX_SHOWN) + "'; check AWS_EC2_METADATA_SERVICE_ENDPOINT";
+        return AwsFailure.of(OTHER, message);
     }
 
-    private MetadataFailure unreachable(String path, String origin, Throwable failure) {
-        Throwable cause = AwsFailure.causeOf(failure);
-        Unreachable reason = cause instanceof TimeoutException
-                ? Unreachable.tooLate(origin, http.timeout())
-                : Unreachable.broken(origin, cause);
-        return new MetadataFailure(
-                "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
-                        + ". In a container, use the host's network or allow a second hop (aws ec2"
-                        + " modify-instance-metadata-options --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT",
-                true,
-                reason);
+    private AwsFailure unreachable(String path, Throwable reason) {
+        String message = "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
+                + ". In a container, use the host's network or allow a second hop (aws ec2"
+                + " modify-instance-metadata-options --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT";
+        return new AwsFailure(OTHER, message, true, reason);
     }
 }

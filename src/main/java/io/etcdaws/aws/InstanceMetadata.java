@@ -5,7 +5,7 @@ import io.etcdaws.membership.Notice;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The instance metadata. One attempt each; failures are {@link MetadataFailure}s. */
+/** The instance metadata. One attempt each; failures are {@link AwsFailure}s. */
 public interface InstanceMetadata {
     CompletionStage<Node> node();
 

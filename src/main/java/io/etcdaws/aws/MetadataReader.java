@@ -1,14 +1,14 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.membership.Node;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Finds out which instance this is, with retries. Simultaneous requests share one reading. */
 public final class MetadataReader extends AbstractBehavior<MetadataReader.Command> {
@@ -20,34 +20,25 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
 
     public record Identified(Node node) implements Reply {}
 
-    /**
-     * The metadata cannot be read.
-     *
-     * @param message how to fix it, for people
-     */
+    /** The metadata cannot be read. The message says how to fix it. */
     public record MetadataFailed(String message) implements Reply {}
 
     /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}
 
     private final InstanceMetadata metadata;
-    private final TimerScheduler<Command> timers;
-    private final Inquiries<Class<Read>, Reply> inquiries;
+    private final Retrier<Command> retrier;
+    private final List<ActorRef<Reply>> waiting = new ArrayList<>();
 
-    private MetadataReader(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            InstanceMetadata metadata,
-            Inquiries<Class<Read>, Reply> inquiries) {
-        super(context);
+    private MetadataReader(InstanceMetadata metadata, Retrier<Command> retrier) {
+        super(retrier.context());
         this.metadata = metadata;
-        this.timers = timers;
-        this.inquiries = inquiries;
+        this.retrier = retrier;
     }
 
     public static Behavior<Command> create(InstanceMetadata metadata, AwsSettings settings, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new MetadataReader(context, timers, metadata, new Inquiries<>(settings, random))));
+                timers -> new MetadataReader(metadata, new Retrier<>(context, timers, Then::new, settings, random))));
     }
 
     @Override
@@ -59,8 +50,12 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
     }
 
     private Behavior<Command> onRead(Read read) {
-        if (inquiries.join(Read.class, read.replyTo())) {
-            readNode();
+        waiting.add(read.replyTo());
+        if (waiting.size() == 1) {
+            retrier.call(
+                    metadata::node,
+                    node -> reply(new Identified(node)),
+                    failure -> reply(new MetadataFailed(failure.getMessage())));
         }
         return this;
     }
@@ -70,21 +65,8 @@ public final class MetadataReader extends AbstractBehavior<MetadataReader.Comman
         return this;
     }
 
-    private void readNode() {
-        getContext()
-                .pipeToSelf(
-                        metadata.node(),
-                        (node, failure) -> new Then(
-                                failure == null
-                                        ? () -> inquiries.close(Read.class, new Identified(node))
-                                        : () -> failed(AwsFailure.unwrap(failure))));
-    }
-
-    private void failed(AwsFailure failure) {
-        inquiries.failed(
-                Read.class,
-                failure,
-                wait -> timers.startSingleTimer(new Then(this::readNode), wait),
-                new MetadataFailed(failure.getMessage()));
+    private void reply(Reply reply) {
+        waiting.forEach(replyTo -> replyTo.tell(reply));
+        waiting.clear();
     }
 }

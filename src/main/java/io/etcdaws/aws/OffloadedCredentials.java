@@ -3,7 +3,8 @@ package io.etcdaws.aws;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.pekko.actor.Cancellable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -12,18 +13,16 @@ import software.amazon.awssdk.identity.spi.IdentityProvider;
 import software.amazon.awssdk.identity.spi.ResolveIdentityRequest;
 
 /** Finds credentials with the AWS SDK's default chain, on the dispatcher for blocking work. */
-public final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdentity> {
+final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdentity> {
     private static final String REASONS_START = ") : [";
 
-    private final ActorSystem<?> system;
     private final Executor blocking;
     private final Duration timeout;
 
     private final DefaultCredentialsProvider chain =
             DefaultCredentialsProvider.builder().build();
 
-    public OffloadedCredentials(ActorSystem<?> system, Duration timeout) {
-        this.system = system;
+    OffloadedCredentials(ActorSystem<?> system, Duration timeout) {
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         this.timeout = timeout;
     }
@@ -35,27 +34,19 @@ public final class OffloadedCredentials implements IdentityProvider<AwsCredentia
 
     @Override
     public CompletableFuture<AwsCredentialsIdentity> resolveIdentity(ResolveIdentityRequest request) {
-        CompletableFuture<AwsCredentialsIdentity> credentials = new CompletableFuture<>();
-        Cancellable alarm = system.scheduler()
-                .scheduleOnce(
-                        timeout,
-                        () -> credentials.completeExceptionally(new CredentialsMissing(
-                                "the search took longer than " + timeout.toMillis() + " ms", null)),
-                        system.executionContext());
-        blocking.execute(() -> {
-            try {
-                credentials.complete(chain.resolveCredentials());
-            } catch (RuntimeException e) {
-                credentials.completeExceptionally(new CredentialsMissing(reasons(String.valueOf(e.getMessage())), e));
-            } finally {
-                alarm.cancel();
-            }
-        });
-        return credentials;
+        return CompletableFuture.<AwsCredentialsIdentity>supplyAsync(chain::resolveCredentials, blocking)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    Throwable cause = AwsFailure.causeOf(failure);
+                    String reason = cause instanceof TimeoutException
+                            ? "the search took longer than " + timeout.toMillis() + " ms"
+                            : reasons(String.valueOf(cause.getMessage()));
+                    throw new CredentialsMissing(reason, cause);
+                });
     }
 
     /** Stops what the chain has started. */
-    public void close() {
+    void close() {
         chain.close();
     }
 

@@ -1,6 +1,5 @@
 package io.etcdaws.aws;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,9 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -23,13 +19,9 @@ import org.apache.pekko.http.javadsl.model.RequestEntity;
 import org.apache.pekko.http.javadsl.model.headers.ModeledCustomHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.javadsl.AsPublisher;
-import org.apache.pekko.stream.javadsl.Keep;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
-import org.reactivestreams.Publisher;
+import software.amazon.awssdk.core.async.SdkPublisher;
 import software.amazon.awssdk.http.SdkHttpFullResponse;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -40,23 +32,21 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 
 /**
  * Runs the AWS SDK's requests over Pekko HTTP, so that there is one HTTP stack. Signed headers are sent unchanged. Each
- * request has one timeout and is not retried.
+ * request has one timeout and is not retried. Responses must fit into memory.
  */
 public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
     /** Pekko HTTP sets these itself. */
     private static final Set<String> MADE_BY_PEKKO =
             Set.of("content-length", "transfer-encoding", "connection", "expect");
 
-    private final ActorSystem<?> system;
     private final PooledHttp http;
 
-    private PekkoSdkHttpClient(ActorSystem<?> system, PooledHttp http) {
-        this.system = system;
+    private PekkoSdkHttpClient(PooledHttp http) {
         this.http = http;
     }
 
     public static PekkoSdkHttpClient create(ActorSystem<?> system, Duration timeout) {
-        return new PekkoSdkHttpClient(system, new PooledHttp(system, timeout));
+        return new PekkoSdkHttpClient(new PooledHttp(system, timeout));
     }
 
     /** Failures are {@link java.io.IOException}s that name the server. */
@@ -64,36 +54,17 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
     public CompletableFuture<Void> execute(AsyncExecuteRequest execution) {
         HttpRequest request = toPekko(execution.request(), execution.requestContentPublisher());
         SdkAsyncHttpResponseHandler handler = execution.responseHandler();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        http.send(request)
-                .thenCompose(answer -> deliver(answer, PooledHttp.origin(request), handler))
-                .whenComplete((end, failure) -> {
-                    if (failure == null) {
-                        done.complete(null);
-                        return;
+        return http.send(request, Integer.MAX_VALUE)
+                .thenAccept(response -> {
+                    handler.onHeaders(toSdk(response.head()));
+                    handler.onStream(SdkPublisher.fromIterable(response.body().getByteBuffers()));
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        handler.onError(AwsFailure.causeOf(failure));
                     }
-                    Throwable cause = AwsFailure.causeOf(failure);
-                    handler.onError(cause);
-                    done.completeExceptionally(cause);
-                });
-        return done;
-    }
-
-    private CompletionStage<Done> deliver(
-            PooledHttp.Answer answer, String origin, SdkAsyncHttpResponseHandler handler) {
-        Pair<CompletionStage<Done>, Publisher<ByteBuffer>> body = answer.response()
-                .entity()
-                .getDataBytes()
-                .completionTimeout(answer.left())
-                .mapError(TimeoutException.class, timeout -> Unreachable.tooLate(origin, http.timeout()))
-                .mapError(Throwable.class, failure -> Unreachable.broken(origin, failure))
-                .map(ByteString::asByteBuffer)
-                .watchTermination(Keep.right())
-                .toMat(Sink.asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.both())
-                .run(system);
-        handler.onHeaders(toSdk(answer.response()));
-        handler.onStream(body.second());
-        return body.first();
+                })
+                .toCompletableFuture();
     }
 
     private static HttpRequest toPekko(SdkHttpRequest request, SdkHttpContentPublisher body) {

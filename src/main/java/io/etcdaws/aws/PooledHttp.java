@@ -4,12 +4,12 @@ import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
@@ -19,6 +19,7 @@ import org.apache.pekko.http.javadsl.HttpsConnectionContext;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ConnectionPoolSettings;
+import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +37,11 @@ final class PooledHttp {
     private final ConnectionPoolSettings pool;
     private final LoggingAdapter log;
 
-    /**
-     * The start of a response.
-     *
-     * @param response its entity must be consumed
-     * @param left the remaining time of the request
-     */
-    record Answer(HttpResponse response, Duration left) {}
+    record Response(HttpResponse head, ByteString body) {
+        int status() {
+            return head.status().intValue();
+        }
+    }
 
     PooledHttp(ActorSystem<?> system, Duration timeout) {
         this.system = system;
@@ -77,45 +76,29 @@ final class PooledHttp {
         return engine;
     }
 
-    Duration timeout() {
-        return timeout;
-    }
-
-    /** Fails with {@link Unreachable}. */
-    CompletionStage<Answer> send(HttpRequest request) {
-        String origin = origin(request);
-        long deadline = System.nanoTime() + timeout.toNanos();
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        Cancellable alarm = system.scheduler()
-                .scheduleOnce(
-                        timeout,
-                        () -> answer.completeExceptionally(Unreachable.tooLate(origin, timeout)),
-                        system.executionContext());
-        // Otherwise Java 17 starts a thread for each request on small machines.
-        http.singleRequest(request, tls, pool, log)
-                .whenCompleteAsync(
-                        (response, failure) -> {
-                            alarm.cancel();
-                            TIMES.debug(
-                                    "{} {}: {}",
-                                    request.method().name(),
-                                    request.getUri(),
-                                    failure == null ? "answered" : failure);
-                            if (failure != null) {
-                                answer.completeExceptionally(Unreachable.broken(origin, failure));
-                                return;
-                            }
-                            Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - System.nanoTime()));
-                            if (!answer.complete(new Answer(response, left))) {
-                                response.discardEntityBytes(system);
-                            }
-                        },
-                        system.executionContext());
-        return answer;
-    }
-
-    static String origin(HttpRequest request) {
+    /** Reads the whole response, or fails with {@link Unreachable}. */
+    CompletionStage<Response> send(HttpRequest request, long maxBytes) {
         URI uri = URI.create(request.getUri().toString());
-        return uri.getScheme() + "://" + uri.getRawAuthority();
+        String origin = uri.getScheme() + "://" + uri.getRawAuthority();
+        // Without an executor, Java 17 starts a thread for each request on small machines.
+        return http.singleRequest(request, tls, pool, log)
+                .thenComposeAsync(head -> readBody(head, maxBytes), system.executionContext())
+                .toCompletableFuture()
+                // The timeout must not skip the step above: an unread body would block its connection.
+                .copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((response, failure) -> {
+                    TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
+                    if (failure != null) {
+                        throw new CompletionException(new Unreachable(origin, timeout, failure));
+                    }
+                    return response;
+                });
+    }
+
+    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes) {
+        return head.entity()
+                .toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
+                .thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());
     }
 }

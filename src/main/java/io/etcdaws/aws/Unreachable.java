@@ -5,22 +5,17 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeoutException;
 
 /** An HTTP server did not answer completely. */
 final class Unreachable extends IOException {
-    private Unreachable(String message, @Nullable Throwable cause) {
-        super(message, cause);
-    }
-
-    static Unreachable tooLate(String origin, Duration timeout) {
-        return new Unreachable("no answer from " + origin + " within " + timeout.toMillis() + " ms", null);
-    }
-
-    static Unreachable broken(String origin, Throwable cause) {
-        return cause instanceof Unreachable known
-                ? known
-                : new Unreachable("no answer from " + origin + ": " + describe(cause), cause);
+    Unreachable(String origin, Duration timeout, Throwable cause) {
+        super(
+                "no answer from " + origin
+                        + (cause instanceof TimeoutException
+                                ? " within " + timeout.toMillis() + " ms"
+                                : ": " + describe(cause)),
+                cause);
     }
 
     private static String describe(Throwable failure) {

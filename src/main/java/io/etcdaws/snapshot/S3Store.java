@@ -1,8 +1,7 @@
 package io.etcdaws.snapshot;
 
 import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.aws.OffloadedCredentials;
-import io.etcdaws.aws.PekkoSdkHttpClient;
+import io.etcdaws.aws.SdkTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,8 +29,6 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.client.config.SdkAdvancedAsyncClientOption;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -70,7 +67,7 @@ public final class S3Store implements SnapshotStore {
     private final String bucket;
     private final String prefix;
     private final S3AsyncClient s3;
-    private final OffloadedCredentials credentials;
+    private final SdkTransport transport;
 
     /**
      * The objects below a location.
@@ -83,14 +80,10 @@ public final class S3Store implements SnapshotStore {
         this.bucket = location.getAuthority();
         String path = location.getPath().replaceAll("^/+|/+$", "");
         this.prefix = path.isEmpty() ? "" : path + "/";
-        this.credentials = new OffloadedCredentials(system, TIME_FOR_CREDENTIALS);
-        S3AsyncClientBuilder builder = S3AsyncClient.builder()
-                .region(Region.of(region))
-                .credentialsProvider(credentials)
-                .httpClient(PekkoSdkHttpClient.create(system, TIMEOUT))
+        this.transport = new SdkTransport(system, TIMEOUT, TIME_FOR_CREDENTIALS);
+        S3AsyncClientBuilder builder = transport
+                .configure(S3AsyncClient.builder(), region)
                 .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy()))
-                .asyncConfiguration(async -> async.advancedOption(
-                        SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, system.executionContext()))
                 // Compatible stores do not know the checksums that the SDK would add. Uploads bring their own.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -159,7 +152,7 @@ public final class S3Store implements SnapshotStore {
     @Override
     public void close() {
         s3.close();
-        credentials.close();
+        transport.close();
     }
 
     private <T> T call(String action, Supplier<CompletableFuture<T>> call) throws IOException {

@@ -1,11 +1,8 @@
 package io.etcdaws.aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Address;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,13 +20,6 @@ class AddressFormsTest {
                 "::"
             })
     void spellsIpv6AsAwsDoes(String text) {
-        assertEquals(text, AddressForms.compressed(Address.parse(text)));
-    }
-
-    @Test
-    void distinguishesIpv4FromNames() {
-        assertTrue(AddressForms.isIpv4(Address.parse("10.0.0.1")));
-        assertFalse(AddressForms.isIpv4(Address.parse("ip-10-0-0-1.ec2.internal")));
-        assertFalse(AddressForms.isIpv4(Address.parse("::1")));
+        assertEquals(text, InstanceSearch.spell(Address.parse(text)));
     }
 }

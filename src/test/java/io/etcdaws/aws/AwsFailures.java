@@ -9,16 +9,11 @@ public final class AwsFailures {
 
     /** A permanent failure. */
     public static AwsFailure of(Kind kind, String message) {
-        return AwsFailure.of(kind, "autoscaling:DescribeAutoScalingGroups", message);
+        return AwsFailure.of(kind, message);
     }
 
     /** A retryable failure. */
     public static AwsFailure passing(String action) {
         return AwsFailure.from(action, SdkClientException.create("the connection was reset"));
-    }
-
-    /** A retryable failure to read the metadata. */
-    public static MetadataFailure metadata(String message) {
-        return new MetadataFailure(message, true, null);
     }
 }

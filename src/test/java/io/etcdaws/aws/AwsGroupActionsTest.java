@@ -115,7 +115,6 @@ class AwsGroupActionsTest {
         aws.fails(action, FakeAws.autoScalingError(403, "AccessDenied", "You are not authorized"));
         AwsFailure failure = failure(act(action));
         assertEquals(Kind.DENIED, failure.kind());
-        assertEquals("autoscaling:" + action, failure.action());
         assertTrue(failure.getMessage().contains("Allow the action autoscaling:" + action), failure.getMessage());
         assertEquals(List.of("autoscaling:" + action + " denied"), calls);
     }

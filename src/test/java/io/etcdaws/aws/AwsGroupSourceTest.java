@@ -341,9 +341,6 @@ class AwsGroupSourceTest {
         assertEquals(3, again.desiredCapacity());
         assertEquals(Optional.of(ClusterMark.parse("cafe")), again.clusterMark());
         assertEquals(known.find(SELF), again.find(SELF));
-        assertEquals(
-                Ec2Instances.inGroup(known.find(TWO).orElseThrow(), new LifecycleState("Terminating:Wait"), ""),
-                again.find(TWO).orElseThrow());
     }
 
     static Stream<Map<String, String>> otherInstances() {
@@ -500,7 +497,6 @@ class AwsGroupSourceTest {
         AwsFailure failure = failure(TestSettings.member());
         assertEquals(kind, failure.kind());
         assertEquals(retryable, failure.retryable());
-        assertEquals("autoscaling:DescribeAutoScalingGroups", failure.action());
         assertSays(failure, "autoscaling:DescribeAutoScalingGroups", code, "it says no");
         assertEquals(1, aws.calls("DescribeAutoScalingGroups").size(), "the SDK must not try again by itself");
     }

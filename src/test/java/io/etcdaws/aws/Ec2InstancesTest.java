@@ -49,7 +49,7 @@ class Ec2InstancesTest {
     }
 
     private static io.etcdaws.membership.Instance described(Instance.Builder instance, IpFamily family) {
-        return Ec2Instances.describe(instance.build(), family).instance();
+        return new Ec2Instance(instance.build(), family).toInstance();
     }
 
     private static Set<Address> addresses(String... texts) {
@@ -117,9 +117,9 @@ class Ec2InstancesTest {
     @Test
     void hasNoAddressOnceItIsTerminated() {
         var described =
-                Ec2Instances.describe(instance("terminated").privateDnsName("").build(), IpFamily.AUTO);
-        assertEquals(Optional.empty(), described.instance().address());
-        assertEquals(Set.of(), described.instance().aliases());
+                new Ec2Instance(instance("terminated").privateDnsName("").build(), IpFamily.AUTO);
+        assertEquals(Optional.empty(), described.toInstance().address());
+        assertEquals(Set.of(), described.toInstance().aliases());
         assertEquals(Optional.empty(), described.vpc());
     }
 

@@ -33,8 +33,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 class GroupScannerTest {
     private static final Node NODE = TestSettings.NODE;
@@ -80,20 +78,7 @@ class GroupScannerTest {
             new SplittableRandom()));
 
     private static AwsFailure failure(Kind kind) {
-        return switch (kind) {
-            case UNREACHABLE ->
-                AwsFailure.from("ec2:DescribeInstances", Unreachable.tooLate("http://ec2", Duration.ofSeconds(1)));
-            case THROTTLED ->
-                AwsFailure.from(
-                        "ec2:DescribeInstances",
-                        AwsServiceException.builder()
-                                .statusCode(503)
-                                .awsErrorDetails(AwsErrorDetails.builder()
-                                        .errorCode("RequestLimitExceeded")
-                                        .build())
-                                .build());
-            default -> AwsFailure.of(kind, "ec2:DescribeInstances", "no");
-        };
+        return new AwsFailure(kind, "no", kind == Kind.UNREACHABLE || kind == Kind.THROTTLED, null);
     }
 
     private void scan(Depth depth) {

@@ -87,16 +87,16 @@ class ImdsClientTest {
 
         for (CompletionStage<?> stage : List.of(client.node(), client.notice())) {
             CompletionException wrapped = assertThrows(CompletionException.class, () -> get(stage));
-            assertSays(assertInstanceOf(MetadataFailure.class, wrapped.getCause()), endpoint);
+            assertSays(assertInstanceOf(AwsFailure.class, wrapped.getCause()), endpoint);
         }
     }
 
-    private static MetadataFailure failure(TestSettings settings, Function<Request, Answer> behaviour) {
+    private static AwsFailure failure(TestSettings settings, Function<Request, Answer> behaviour) {
         CompletionException wrapped = assertThrows(CompletionException.class, () -> read(settings, behaviour));
-        return assertInstanceOf(MetadataFailure.class, wrapped.getCause());
+        return assertInstanceOf(AwsFailure.class, wrapped.getCause());
     }
 
-    private static void assertSays(MetadataFailure failure, String... parts) {
+    private static void assertSays(AwsFailure failure, String... parts) {
         for (String part : parts) {
             assertTrue(failure.getMessage().contains(part), () -> part + " is missing in: " + failure.getMessage());
         }
@@ -132,14 +132,14 @@ class ImdsClientTest {
                 ? text(status, "")
                 : request.header("X-aws-ec2-metadata-token").isPresent() ? text(400, "") : text(GOOD);
         assertEquals(NODE, read(TestSettings.member().allowingV1(), v1));
-        MetadataFailure failure = failure(TestSettings.member(), v1);
+        AwsFailure failure = failure(TestSettings.member(), v1);
         assertSays(failure, TOKEN, "" + status);
         assertFalse(failure.retryable());
     }
 
     @Test
     void saysThatTheServiceIsSwitchedOff() {
-        MetadataFailure failure = failure(TestSettings.member(), request -> text(403, ""));
+        AwsFailure failure = failure(TestSettings.member(), request -> text(403, ""));
         assertSays(failure, "answered 403", "http://127.0.0.1:", TOKEN, "--http-endpoint enabled");
     }
 
@@ -151,7 +151,7 @@ class ImdsClientTest {
 
     @Test
     void saysThatTheDocumentIsMissing() {
-        MetadataFailure failure = failure(TestSettings.member(), v2(Map.of()));
+        AwsFailure failure = failure(TestSettings.member(), v2(Map.of()));
         assertSays(failure, "answered 404", DOCUMENT, "AWS_EC2_METADATA_SERVICE_ENDPOINT");
         assertFalse(failure.retryable());
     }
@@ -168,7 +168,7 @@ class ImdsClientTest {
                 RESET,
                 ": no answer from http://127.0.0.1:");
         failures.forEach((answer, words) -> {
-            MetadataFailure failure = failure(TestSettings.member(), request -> answer);
+            AwsFailure failure = failure(TestSettings.member(), request -> answer);
             assertSays(failure, words);
             assertTrue(failure.retryable());
         });
@@ -182,7 +182,7 @@ class ImdsClientTest {
                 CompletionException.class,
                 () -> get(ImdsClient.create(WarmKit.KIT.system(), settings.settings())
                         .node()));
-        MetadataFailure failure = assertInstanceOf(MetadataFailure.class, wrapped.getCause());
+        AwsFailure failure = assertInstanceOf(AwsFailure.class, wrapped.getCause());
         assertSays(failure, "connection refused", "AWS_EC2_METADATA_SERVICE_ENDPOINT");
         assertTrue(failure.retryable());
     }
@@ -191,7 +191,7 @@ class ImdsClientTest {
     @ValueSource(
             strings = {"", "null", "<html>login</html>", "[]", "{\"instanceId\": \"i-05", "\"i-0598c7d356eba48d7\""})
     void refusesAnInvalidDocument(String body) {
-        MetadataFailure failure = failure(TestSettings.member(), v2(Map.of(DOCUMENT, text(body))));
+        AwsFailure failure = failure(TestSettings.member(), v2(Map.of(DOCUMENT, text(body))));
         assertSays(failure, DOCUMENT, "'" + body + "'");
         assertFalse(failure.retryable());
     }
@@ -251,9 +251,9 @@ class ImdsClientTest {
         }
     }
 
-    private static MetadataFailure noticeFailure(Map<String, Answer> paths) {
+    private static AwsFailure noticeFailure(Map<String, Answer> paths) {
         CompletionException wrapped = assertThrows(CompletionException.class, () -> notice(paths));
-        return assertInstanceOf(MetadataFailure.class, wrapped.getCause());
+        return assertInstanceOf(AwsFailure.class, wrapped.getCause());
     }
 
     @Test
@@ -307,7 +307,7 @@ class ImdsClientTest {
     @ParameterizedTest
     @ValueSource(strings = {TARGET_STATE, SPOT_ACTION, REBALANCE})
     void doesNotTakeAFailureForTheAbsenceOfANotice(String path) {
-        MetadataFailure failing = noticeFailure(Map.of(path, text(503, "")));
+        AwsFailure failing = noticeFailure(Map.of(path, text(503, "")));
         assertSays(failing, path, "503");
         assertTrue(failing.retryable());
         assertSays(noticeFailure(Map.of(path, text("<html>login</html>"))), path, "<html>login</html>");

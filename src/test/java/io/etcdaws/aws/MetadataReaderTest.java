@@ -39,8 +39,8 @@ class MetadataReaderTest {
             TestSettings.member().settings(),
             new SplittableRandom()));
 
-    private static MetadataFailure failure(boolean retryable) {
-        return new MetadataFailure("it is gone", retryable, null);
+    private static AwsFailure failure(boolean retryable) {
+        return new AwsFailure(AwsFailure.Kind.OTHER, "it is gone", retryable, null);
     }
 
     @Test

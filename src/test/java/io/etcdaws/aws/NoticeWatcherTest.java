@@ -58,8 +58,8 @@ class NoticeWatcherTest {
         readings.next().answer().completeExceptionally(new CompletionException(failure(message)));
     }
 
-    private static MetadataFailure failure(String message) {
-        return new MetadataFailure(message, true, null);
+    private static AwsFailure failure(String message) {
+        return new AwsFailure(AwsFailure.Kind.OTHER, message, true, null);
     }
 
     /** Advances time to the next reading. */

@@ -12,12 +12,7 @@ final class WarmKit {
     static {
         try (ScriptedServer server = ScriptedServer.start()) {
             new PooledHttp(KIT.system(), Duration.ofSeconds(30))
-                    .send(HttpRequest.GET(server.url() + "/"))
-                    .toCompletableFuture()
-                    .join()
-                    .response()
-                    .discardEntityBytes(KIT.system())
-                    .completionStage()
+                    .send(HttpRequest.GET(server.url() + "/"), 1000)
                     .toCompletableFuture()
                     .join();
         }
