@@ -56,7 +56,7 @@ final class AwsService<C extends SdkClient> {
     }
 
     synchronized void close() {
-        clients.values().forEach(client -> client.thenAccept(SdkClient::close));
+        for (CompletionStage<C> client : clients.values()) { client.thenAccept(SdkClient::close); }
     }
 
     <R extends AwsResponse> CompletionStage<R> call(Node node, String action, Function<C, CompletionStage<R>> request) {

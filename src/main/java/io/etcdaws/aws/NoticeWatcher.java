@@ -3,6 +3,7 @@ package io.etcdaws.aws;
 import io.etcdaws.membership.Notice;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -26,9 +27,7 @@ public final class NoticeWatcher extends AbstractBehavior<NoticeWatcher.Command>
 
     private record Look() implements Command {}
 
-    private record Seen(Optional<Notice> notice) implements Command {}
-
-    private record LookFailed(Throwable failure) implements Command {}
+    private record Seen(Event event) implements Command {}
 
     private record Forget() implements Command {}
 
@@ -75,50 +74,36 @@ public final class NoticeWatcher extends AbstractBehavior<NoticeWatcher.Command>
         return newReceiveBuilder()
                 .onMessage(Look.class, look -> look())
                 .onMessage(Seen.class, this::onSeen)
-                .onMessage(LookFailed.class, this::onLookFailed)
                 .onMessage(Forget.class, this::onForget)
                 .build();
     }
 
     private Behavior<Command> look() {
-        getContext()
-                .pipeToSelf(
-                        metadata.notice(),
-                        (notice, failure) -> failure == null ? new Seen(notice) : new LookFailed(failure));
+        CompletionStage<Event> reading = metadata.notice().thenApply(Noticed::new);
+        getContext().pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
         return this;
     }
 
-    private Behavior<Command> onSeen(Seen seen) {
-        timers.cancel(Forget.class);
-        tellIfNew(new Noticed(seen.notice()));
-        return lookLater();
+    private static Event unknown(Throwable failure) {
+        return new NoticesUnknown(AwsFailure.unwrap(failure).getMessage());
     }
 
-    private Behavior<Command> onLookFailed(LookFailed failed) {
-        String message = AwsFailure.unwrap(failed.failure()).getMessage();
-        if (tellIfNew(new NoticesUnknown(message))) {
-            timers.startSingleTimer(Forget.class, new Forget(), REMINDER);
+    private Behavior<Command> onSeen(Seen seen) {
+        if (!told.equals(Optional.of(seen.event()))) {
+            subscriber.tell(seen.event());
+            told = Optional.of(seen.event());
+            timers.cancel(Forget.class);
+            if (seen.event() instanceof NoticesUnknown) {
+                timers.startSingleTimer(Forget.class, new Forget(), REMINDER);
+            }
         }
-        return lookLater();
+        double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
+        timers.startSingleTimer(Look.class, new Look(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
+        return this;
     }
 
     private Behavior<Command> onForget(Forget forget) {
         told = Optional.empty();
-        return this;
-    }
-
-    private boolean tellIfNew(Event event) {
-        if (told.equals(Optional.of(event))) {
-            return false;
-        }
-        subscriber.tell(event);
-        told = Optional.of(event);
-        return true;
-    }
-
-    private Behavior<Command> lookLater() {
-        double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
-        timers.startSingleTimer(Look.class, new Look(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
         return this;
     }
 }

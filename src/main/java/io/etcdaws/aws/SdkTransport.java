@@ -25,7 +25,7 @@ public final class SdkTransport {
         return builder.region(Region.of(region))
                 .credentialsProvider(credentials)
                 .httpClient(http)
-                // The SDK needs no own threads, because actors handle the answers.
+                // The SDK needs no own threads, because nothing blocks while it handles an answer.
                 .asyncConfiguration(async -> async.advancedOption(FUTURE_COMPLETION_EXECUTOR, executor));
     }
 

@@ -1,15 +1,16 @@
 package io.etcdaws.aws;
 
+import static io.etcdaws.ScriptedServer.xml;
+import static io.etcdaws.aws.Ec2InstanceTest.addresses;
+import static io.etcdaws.aws.TestSettings.NODE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.aws.FakeAws.FakeInstance;
+import io.etcdaws.aws.GroupSource.Found;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.Group;
@@ -18,555 +19,408 @@ import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.LifecycleState;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AwsGroupSourceTest {
-    private static final InstanceId SELF = TestSettings.NODE.id();
-    private static final InstanceId TWO = new InstanceId("i-00000002");
-    private static final InstanceId THREE = new InstanceId("i-00000003");
-    private static final Map<String, String> TRIO =
-            Map.of("i-00000001", "InService", "i-00000002", "Terminating:Wait", "i-00000003", "Pending");
+/** Instance n has the id i-0000000n and the address 10.0.0.n. This node is the first; by default, its group also has the second. */
+class AwsGroupSourceTest extends AwsApiFixture {
+    private static final String SELF = "DescribeAutoScalingInstances";
+    private static final String GROUPS = "DescribeAutoScalingGroups";
+    private static final String EC2 = "DescribeInstances";
+    private static final String PEERS = tag("role", "peers");
+    private static final String MARK = tag("etcd-aws:cluster-id", "cafe");
 
-    private final FakeAws aws = new FakeAws();
-
-    @AfterEach
-    void close() {
-        aws.close();
-    }
-
-    private static AwsGroupSource source(TestSettings settings) {
-        return AwsGroupSource.create(WarmKit.KIT.system(), settings.settings(), CallListener.NONE);
-    }
-
-    private static <T> T get(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().join();
-    }
-
-    private static Group scan(TestSettings settings) {
-        return get(source(settings).scan(TestSettings.NODE));
-    }
-
-    private static GroupSource.Found lookUp(Set<InstanceId> ids, String... addresses) {
-        Set<Address> parsed = Stream.of(addresses).map(Address::parse).collect(Collectors.toSet());
-        return get(source(TestSettings.member()).lookUp(TestSettings.NODE, ids, parsed));
-    }
-
-    private static AwsFailure failure(TestSettings settings) {
-        CompletionException wrapped = assertThrows(CompletionException.class, () -> scan(settings));
-        return assertInstanceOf(AwsFailure.class, wrapped.getCause());
-    }
-
-    private static void assertFails(TestSettings settings, Kind kind, String... parts) {
-        AwsFailure failure = failure(settings);
-        assertEquals(kind, failure.kind());
-        assertSays(failure, parts);
-    }
-
-    private static void assertSays(AwsFailure failure, String... parts) {
-        for (String part : parts) {
-            assertTrue(failure.getMessage().contains(part), () -> part + " is missing in: " + failure.getMessage());
-        }
-    }
-
-    private void trio() {
-        aws.with(new FakeAws.Group("other", 1, Map.of("i-0000000f", "InService"), Map.of()))
-                .with(new FakeAws.Group("etcd", 3, TRIO, Map.of("role", "etcd-members", "etcd-aws:cluster-id", "cafe")))
-                .with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(FakeInstance.running("i-00000002", "10.0.0.2"))
-                .with(FakeInstance.running("i-0000000f", "10.0.0.15"));
+    @BeforeEach
+    void answerWithTwoInstances() {
+        selfIsIn("etcd", "InService");
+        groupsAre(group("etcd", 2, PEERS, inService(1, 2)));
+        instancesAre(running(1), running(2));
     }
 
     @Test
-    void findsItsOwnGroupAndItsInstances() {
-        trio();
-        Group group = scan(TestSettings.member());
-        assertEquals("etcd", group.name());
-        assertEquals(3, group.desiredCapacity());
-        assertEquals(Optional.of(ClusterMark.parse("cafe")), group.clusterMark());
-        assertEquals(
-                List.of(SELF, TWO, THREE),
-                group.instances().stream().map(Instance::id).toList());
-        assertEquals(
-                new Instance(
-                        TWO,
-                        Optional.of(new LifecycleState("Terminating:Wait")),
-                        InstanceState.RUNNING,
-                        Optional.of(Address.parse("10.0.0.2")),
-                        Set.of(Address.parse("ip-10-0-0-2.ec2.internal")),
-                        "eu-central-1b"),
-                group.find(TWO).orElseThrow());
-    }
-
-    @Test
-    void keepsAnInstanceThatEc2DoesNotKnow() {
-        trio();
-        assertEquals(
-                new Instance(
-                        THREE,
-                        Optional.of(new LifecycleState("Pending")),
-                        InstanceState.NOT_FOUND,
-                        Optional.empty(),
-                        Set.of(),
-                        "eu-central-1c"),
-                scan(TestSettings.member()).find(THREE).orElseThrow());
+    void findsItsOwnGroupAlsoWithAnInstanceThatEc2DoesNotKnow() {
+        groupsAre(group("etcd", 3, PEERS + MARK, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
+        List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"), notFound(3, "Pending", "c"));
+        assertEquals(new Group("etcd", 3, all, Optional.of(ClusterMark.parse("cafe"))), get(scan()));
     }
 
     @Test
     void asksOnlyForWhatItNeedsAndSignsIt() {
-        trio();
-        scan(TestSettings.member());
-        assertEquals(
-                "i-00000001", aws.calls("DescribeAutoScalingInstances").get(0).get("InstanceIds.member.1"));
-        assertEquals("etcd", aws.calls("DescribeAutoScalingGroups").get(0).get("AutoScalingGroupNames.member.1"));
-        assertEquals("instance-id", aws.calls("DescribeInstances").get(0).get("Filter.1.Name"));
-        assertEquals(3, aws.requests().size());
-        for (ScriptedServer.Request request : aws.requests()) {
-            assertEquals(Optional.of(aws.url().getAuthority()), request.header("Host"));
+        get(scan());
+        assertEquals("i-00000001", calls(SELF).get(0).get("InstanceIds.member.1"));
+        assertEquals("etcd", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
+        assertEquals(Set.of("instance-id=i-00000001", "instance-id=i-00000002"), ec2Filters());
+        assertEquals(3, server.requests().size());
+        for (ScriptedServer.Request request : server.requests()) {
+            assertEquals(Optional.of(server.url().getAuthority()), request.header("Host"));
             assertTrue(request.header("Authorization").orElseThrow().contains("/eu-central-1/"));
             assertTrue(request.header("User-Agent").orElseThrow().startsWith("aws-sdk-java/2"));
         }
     }
 
     @Test
-    void readsEveryPage() {
-        trio();
-        for (int i = 0; i < 5; i++) {
-            aws.with(new FakeAws.Group("more-" + i, 1, Map.of(), Map.of("role", "workers-" + i)));
-        }
-        aws.pagesOf(1);
-        assertEquals(
-                Optional.of(Address.parse("10.0.0.2")),
-                scan(TestSettings.member()).find(TWO).orElseThrow().address());
-        assertEquals(
-                "more-4", scan(TestSettings.member().proxyOfTagged("workers-4")).name());
+    void readsEveryPageAndNotifiesTheListenerOfEach() {
+        answer(GROUPS, groups(group("other", 1, ""), "1"), groups(group("etcd", 2, PEERS, inService(1, 2)), ""));
+        answer(EC2, instances(running(1), "1"), instances(running(2), ""));
+        List<Instance> both = List.of(found(1, "InService"), found(2, "InService"));
+        assertEquals(both, get(scan()).instances());
+        String groups = "autoscaling:" + GROUPS + " ok";
+        String ec2 = "ec2:" + EC2 + " ok";
+        assertEquals(List.of("autoscaling:" + SELF + " ok", groups, groups, ec2, ec2), outcomes);
+        proxyByTag("peers");
+        assertEquals(both, get(scan()).instances());
     }
 
     @Test
-    void asksForALargeGroupInBatches() {
-        Map<String, String> many = new TreeMap<>();
-        IntStream.rangeClosed(1, 450).forEach(i -> {
-            String id = String.format(Locale.ROOT, "i-%08x", i);
-            many.put(id, "InService");
-            aws.with(FakeInstance.running(id, "10.0." + i / 250 + "." + i % 250));
-        });
-        aws.with(new FakeAws.Group("etcd", 450, many, Map.of()));
-        Group group = scan(TestSettings.member());
+    void asksForALargeGroupInBatchesThatEc2Accepts() {
+        groupsAre(group("etcd", 450, "", inService(IntStream.rangeClosed(1, 450).toArray())));
+        answer(
+                EC2,
+                query -> instances(
+                        running(Integer.parseInt(
+                                query.getOrElse("Filter.1.Value.1", "").substring(2), 16)),
+                        ""));
+        Stream<Instance> described =
+                get(scan()).instances().stream().filter(it -> it.address().isPresent());
         assertEquals(
-                450,
-                group.instances().stream()
-                        .filter(one -> one.address().isPresent())
-                        .count());
-        assertEquals(3, aws.calls("DescribeInstances").size());
+                List.of(id(1), id(201), id(401)), described.map(Instance::id).toList(), "one of each batch");
+        assertEquals(450, ec2Filters().size());
+        assertEquals(3, calls(EC2).size());
+        calls(EC2).forEach(call -> assertFalse(call.containsKey("Filter.1.Value.201")));
     }
 
     @Test
-    void scansAnEmptyGroupWithoutAskingEc2() {
-        aws.with(new FakeAws.Group("etcd", 3, Map.of(), Map.of()));
-        Group group = scan(TestSettings.member().proxyOf("etcd"));
-        assertEquals(List.of(), group.instances());
-        assertEquals(Optional.empty(), group.clusterMark());
-        assertEquals(0, aws.calls("DescribeInstances").size());
+    void findsAnEmptyGroupForAProxyWithOneCall() {
+        settings.proxyGroup = Optional.of("other");
+        groupsAre(group("etcd", 2, ""), group("other", 3, ""));
+        assertEquals(new Group("other", 3, List.of(), Optional.empty()), get(scan()));
+        assertEquals("other", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
+        assertEquals(1, server.requests().size());
     }
 
     @Test
     void saysThatThisInstanceIsInNoGroup() {
-        aws.with(new FakeAws.Group("etcd", 3, Map.of("i-00000002", "InService"), Map.of()));
-        AwsFailure failure = failure(TestSettings.member());
-        assertEquals(Kind.NOT_IN_GROUP, failure.kind());
-        assertFalse(failure.retryable());
-        assertSays(failure, "i-00000001", "eu-central-1", "PROXY_ASG");
+        answer(SELF, autoScalingResult(SELF, ""));
+        assertFalse(assertFails(scan(), Kind.NOT_IN_GROUP, "i-00000001", "eu-central-1", "PROXY_ASG")
+                .retryable());
     }
 
     @Test
-    void takesTheConfiguredGroup() {
-        trio();
-        assertEquals("etcd", scan(TestSettings.member().ofGroup("etcd")).name());
+    void takesTheConfiguredGroupOnlyIfItExistsAndHoldsThisInstance() {
+        settings.groupName = Optional.of("etcd");
+        assertEquals("etcd", get(scan()).name());
+        selfIsIn("other", "InService");
+        assertFails(scan(), Kind.NOT_IN_GROUP, "'etcd' but in 'other'");
+        groupsAre();
+        assertFails(scan(), Kind.NOT_FOUND, "'etcd'", "autoscaling:" + GROUPS, "eu-central-1");
     }
 
     @Test
-    void refusesAConfiguredGroupThatDoesNotHoldThisInstance() {
-        trio();
-        assertFails(TestSettings.member().ofGroup("other"), Kind.NOT_IN_GROUP, "'other'", "'etcd'");
+    void showsThisInstanceInTheWarmPoolAndDoesNotReuseThatScan() {
+        selfIsIn("etcd", "Warmed:Pending");
+        groupsAre(group("etcd", 1, "", inService(2)));
+        Group group = get(scan());
+        assertEquals(Optional.of(found(1, "Warmed:Pending")), group.find(id(1)));
+        assertFalse(group.find(id(1)).orElseThrow().expected());
+        assertEquals(Optional.empty(), rescan(group));
     }
 
     @Test
-    void saysThatTheConfiguredGroupIsMissing() {
-        trio();
-        assertFails(
-                TestSettings.member().ofGroup("etdc"),
-                Kind.NOT_FOUND,
-                "'etdc'",
-                "autoscaling:DescribeAutoScalingGroups",
-                "eu-central-1");
-    }
-
-    @Test
-    void showsThisInstanceWhileItIsInTheWarmPool() {
-        aws.with(new FakeAws.Group("etcd", 3, Map.of("i-00000002", "InService"), Map.of()))
-                .withWarm("i-00000001", "etcd")
-                .with(FakeInstance.running("i-00000001", "10.0.0.1"));
-        Instance self = scan(TestSettings.member()).find(SELF).orElseThrow();
-        assertEquals(Optional.of(new LifecycleState("Warmed:Pending")), self.lifecycle());
-        assertFalse(self.expected());
-    }
-
-    @Test
-    void findsTheMembersGroupByNameForAProxy() {
-        trio();
-        Group group = scan(TestSettings.member().proxyOf("other"));
-        assertEquals("other", group.name());
-        assertEquals(0, aws.calls("DescribeAutoScalingInstances").size());
-    }
-
-    @Test
-    void findsTheMembersGroupByTagForAProxy() {
-        trio();
-        assertEquals(
-                "etcd",
-                scan(TestSettings.member().proxyOfTagged("etcd-members")).name());
-        Map<String, String> call = aws.calls("DescribeAutoScalingGroups").get(0);
-        assertEquals("tag-value", call.get("Filters.member.1.Name"));
-        assertEquals("etcd-members", call.get("Filters.member.1.Values.member.1"));
-    }
-
-    @Test
-    void saysThatNoGroupHasTheTag() {
-        trio();
-        assertFails(TestSettings.member().proxyOfTagged("nobody"), Kind.NOT_FOUND, "'nobody'");
-    }
-
-    @Test
-    void namesTheGroupsWhenSeveralHaveTheTag() {
-        trio();
-        aws.with(new FakeAws.Group("etcd-old", 3, Map.of(), Map.of("Name", "etcd-members")));
-        assertFails(TestSettings.member().proxyOfTagged("etcd-members"), Kind.AMBIGUOUS, "etcd, etcd-old");
+    void findsTheGroupByTagForAProxyIfExactlyOneHasIt() {
+        proxyByTag("peers");
+        Group known = get(scan());
+        assertEquals("etcd", known.name());
+        assertEquals(Optional.of(known), rescan(known));
+        for (Map<String, String> call : calls(GROUPS)) {
+            assertEquals("tag-value", call.get("Filters.member.1.Name"));
+            assertEquals("peers", call.get("Filters.member.1.Values.member.1"));
+        }
+        groupsAre(group("etcd", 2, PEERS, inService(1, 2)), group("etcd-old", 3, tag("Name", "peers")));
+        assertFails(scan(), Kind.AMBIGUOUS, "etcd, etcd-old");
+        assertEquals(Optional.empty(), rescan(known));
+        proxyByTag("nobody");
+        assertFails(scan(), Kind.NOT_FOUND, "'nobody'");
     }
 
     @Test
     void looksInstancesUpByIdAndAddress() {
-        aws.with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(FakeInstance.running("i-00000002", "10.0.0.2"))
-                .with(new FakeInstance(
-                        "i-00000003",
-                        "stopped",
-                        "vpc-1",
-                        List.of("10.0.0.3", "10.0.0.33"),
-                        List.of("2001:db8::3"),
-                        "three.internal"));
-        GroupSource.Found found = lookUp(
-                Set.of(TWO, new InstanceId("i-0000dead")),
-                "10.0.0.33",
-                "2001:db8:0:0::3",
-                "three.internal",
-                "10.9.9.9");
-        Instance gone = new Instance(
-                new InstanceId("i-0000dead"),
-                Optional.empty(),
-                InstanceState.NOT_FOUND,
-                Optional.empty(),
-                Set.of(),
-                "");
-        Instance two = new Instance(
-                TWO,
-                Optional.empty(),
-                InstanceState.RUNNING,
-                Optional.of(Address.parse("10.0.0.2")),
-                Set.of(Address.parse("ip-10-0-0-2.ec2.internal")),
-                "eu-central-1b");
-        assertEquals(Map.of(TWO, two, gone.id(), gone), found.byId());
+        String nic = element(
+                "networkInterfaceSet/item",
+                element("privateIpAddressesSet/item/privateIpAddress", "10.0.0.33"),
+                element("ipv6AddressesSet/item/ipv6Address", "2001:db8::3"));
+        instancesAre(running(1), running(2), instance(3, "stopped", nic));
+        Found found = lookUp(Set.of(id(2), id(9)), "10.0.0.33", "2001:db8:0:0::3", "host-3", "10.9.9.9");
+        assertEquals(Map.of(id(2), found(2, ""), id(9), notFound(9, "", "")), found.byId());
         assertEquals(
-                Set.of(Address.parse("10.0.0.33"), Address.parse("2001:db8::3"), Address.parse("three.internal")),
+                addresses("10.0.0.33", "2001:db8::3", "host-3"),
                 found.byAddress().keySet());
-        found.byAddress().values().forEach(instance -> assertEquals(THREE, instance.id()));
+        found.byAddress().values().forEach(instance -> assertEquals(id(3), instance.id()));
+        assertEquals(
+                Set.of(
+                        "instance-id=i-00000001",
+                        "instance-id=i-00000002",
+                        "instance-id=i-00000009",
+                        "network-interface.addresses.private-ip-address=10.0.0.33",
+                        "network-interface.addresses.private-ip-address=10.9.9.9",
+                        "network-interface.ipv6-addresses.ipv6-address=2001:db8::3",
+                        "private-dns-name=host-3"),
+                ec2Filters());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2001:db8::1", "2001:0:0:1::1", "2001:db8::1:0:0:1", "::1", "1::", "::"})
+    @CsvSource({"2600:1f18:22ba:8c00:ba86:a05e:a5ba:15a6", "2001:db8:0:1:1:1:1:1", "10:0:1:1:1:1:1:1"})
+    void spellsIpv6AsAwsDoes(String text) {
+        assertEquals(text, InstanceSearch.spell(Address.parse(text)));
     }
 
     @Test
     void ignoresInstancesOfAnotherVpc() {
-        aws.with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(new FakeInstance("i-00000003", "running", "vpc-2", List.of("10.0.0.3"), List.of(), "three"));
+        instancesAre(running(1), running(3).replace("vpc-1", "vpc-2"));
         assertEquals(Map.of(), lookUp(Set.of(), "10.0.0.3").byAddress());
     }
 
     @Test
     void looksNothingUpWhenNothingIsAskedFor() {
-        assertEquals(new GroupSource.Found(Map.of(), Map.of()), lookUp(Set.of()));
-        assertEquals(0, aws.requests().size());
-    }
-
-    private Optional<Group> rescan(TestSettings settings, Group known) {
-        return get(source(settings).rescan(TestSettings.NODE, known));
-    }
-
-    /** Creates two running instances, and returns the result of a full scan. */
-    private Group pair(TestSettings settings) {
-        aws.with(new FakeAws.Group(
-                        "etcd",
-                        2,
-                        Map.of("i-00000001", "InService", "i-00000002", "InService"),
-                        Map.of("role", "peers")))
-                .with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(FakeInstance.running("i-00000002", "10.0.0.2"));
-        return scan(settings);
+        assertEquals(new Found(Map.of(), Map.of()), lookUp(Set.of()));
+        assertEquals(List.of(), server.requests());
     }
 
     @Test
     void rescansWithOneCall() {
-        Group known = pair(TestSettings.member());
-        int before = aws.requests().size();
-        aws.change(new FakeAws.Group(
-                "etcd",
-                3,
-                Map.of("i-00000001", "InService", "i-00000002", "Terminating:Wait"),
-                Map.of("etcd-aws:cluster-id", "cafe")));
-        Group again = rescan(TestSettings.member(), known).orElseThrow();
-        assertEquals(before + 1, aws.requests().size());
-        assertEquals("etcd", aws.calls("DescribeAutoScalingGroups").get(1).get("AutoScalingGroupNames.member.1"));
-        assertEquals(3, again.desiredCapacity());
-        assertEquals(Optional.of(ClusterMark.parse("cafe")), again.clusterMark());
-        assertEquals(known.find(SELF), again.find(SELF));
-    }
-
-    static Stream<Map<String, String>> otherInstances() {
-        return Stream.of(
-                Map.of("i-00000001", "InService"),
-                Map.of("i-00000001", "InService", "i-00000003", "InService"),
-                Map.of("i-00000001", "InService", "i-00000002", "InService", "i-00000003", "Pending"),
-                Map.of("i-00000002", "InService"),
-                Map.of());
-    }
-
-    @ParameterizedTest
-    @MethodSource("otherInstances")
-    void stopsARescanIfTheInstancesChanged(Map<String, String> instances) {
-        Group known = pair(TestSettings.member());
-        aws.change(new FakeAws.Group("etcd", 2, instances, Map.of()));
-        assertEquals(Optional.empty(), rescan(TestSettings.member(), known));
+        Group known = get(scan());
+        groupsAre(group("etcd", 3, MARK, inService(1), listed(2, "Terminating:Wait")));
+        List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"));
+        assertEquals(Optional.of(new Group("etcd", 3, all, Optional.of(ClusterMark.parse("cafe")))), rescan(known));
+        assertEquals(3 + 1, server.requests().size());
+        assertEquals("etcd", calls(GROUPS).get(1).get("AutoScalingGroupNames.member.1"));
     }
 
     @Test
-    void stopsARescanIfTheGroupIsGone() {
-        Group known = pair(TestSettings.member());
-        Group gone = new Group("etcd-old", known.desiredCapacity(), known.instances(), Optional.empty());
-        assertEquals(Optional.empty(), rescan(TestSettings.member(), gone));
+    void stopsARescanIfTheInstancesChangedOrTheGroupIsGone() {
+        Group known = get(scan());
+        for (String instances : List.of(inService(1), inService(1, 3), inService(1, 2, 3), inService(2), "")) {
+            groupsAre(group("etcd", 2, "", instances));
+            assertEquals(Optional.empty(), rescan(known), instances);
+        }
+        groupsAre();
+        assertEquals(Optional.empty(), rescan(known));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pending", "stopping", "stopped", "shutting-down", "terminated"})
+    @CsvSource({"pending", "stopping", "stopped", "shutting-down", "terminated"})
     void doesNotReuseWhatEc2SaidOfAnInstanceThatDidNotRun(String state) {
-        aws.with(new FakeInstance("i-00000002", state, "vpc-1", List.of("10.0.0.2"), List.of(), "two"))
-                .with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(new FakeAws.Group(
-                        "etcd", 2, Map.of("i-00000001", "InService", "i-00000002", "InService"), Map.of()));
-        assertEquals(Optional.empty(), rescan(TestSettings.member(), scan(TestSettings.member())));
+        instancesAre(running(1), running(2).replace("running", state));
+        assertEquals(Optional.empty(), rescan(get(scan())));
     }
 
     @Test
     void doesNotReuseWhatEc2SaidOfAnInstanceWithoutAnAddress() {
-        aws.with(new FakeInstance("i-00000001", "running", "vpc-1", List.of(), List.of(), "one"))
-                .with(new FakeAws.Group("etcd", 1, Map.of("i-00000001", "InService"), Map.of()));
-        assertEquals(Optional.empty(), rescan(TestSettings.member(), scan(TestSettings.member())));
-    }
-
-    @Test
-    void doesNotReuseTheGroupOfAnInstanceInTheWarmPool() {
-        aws.with(new FakeAws.Group("etcd", 1, Map.of("i-00000002", "InService"), Map.of()))
-                .withWarm("i-00000001", "etcd")
-                .with(FakeInstance.running("i-00000001", "10.0.0.1"))
-                .with(FakeInstance.running("i-00000002", "10.0.0.2"));
-        assertEquals(Optional.empty(), rescan(TestSettings.member(), scan(TestSettings.member())));
+        instancesAre(running(1), instance(2, "running", ""));
+        assertEquals(Optional.empty(), rescan(get(scan())));
     }
 
     @Test
     void rescansForAProxyThatIsInNoGroup() {
-        TestSettings proxy = TestSettings.member().proxyOf("etcd");
-        aws.with(new FakeAws.Group("etcd", 1, Map.of("i-00000002", "InService"), Map.of()))
-                .with(FakeInstance.running("i-00000002", "10.0.0.2"));
-        Group known = scan(proxy);
-        assertEquals(Optional.of(known), rescan(proxy, known));
-        assertEquals(3, aws.requests().size());
-    }
-
-    @Test
-    void rescansByTagIfTheGroupNameIsUnknown() {
-        TestSettings proxy = TestSettings.member().proxyOfTagged("peers");
-        Group known = pair(proxy);
-        assertEquals(Optional.of(known), rescan(proxy, known));
-        assertEquals("peers", aws.calls("DescribeAutoScalingGroups").get(1).get("Filters.member.1.Values.member.1"));
-        aws.with(new FakeAws.Group("etcd-new", 2, Map.of(), Map.of("role", "peers")));
-        assertEquals(Optional.empty(), rescan(proxy, known));
+        settings.proxyGroup = Optional.of("etcd");
+        groupsAre(group("etcd", 1, "", inService(2)));
+        Group known = get(scan());
+        assertEquals(Optional.of(known), rescan(known));
+        assertEquals(3, server.requests().size());
     }
 
     @Test
     void reportsAFailedRescan() {
-        Group known = pair(TestSettings.member());
-        aws.fails("DescribeAutoScalingGroups", FakeAws.autoScalingError(400, "Throttling", "Rate exceeded"));
-        CompletionException wrapped =
-                assertThrows(CompletionException.class, () -> rescan(TestSettings.member(), known));
-        assertEquals(
-                Kind.THROTTLED,
-                assertInstanceOf(AwsFailure.class, wrapped.getCause()).kind());
-    }
-
-    @Test
-    void notifiesTheListenerOfEveryPage() {
-        trio();
-        aws.pagesOf(1);
-        List<String> calls = new CopyOnWriteArrayList<>();
-        AwsGroupSource source = AwsGroupSource.create(
-                WarmKit.KIT.system(),
-                TestSettings.member().settings(),
-                (action, outcome) -> calls.add(action + " " + outcome));
-        get(source.scan(TestSettings.NODE));
-        assertEquals(
-                List.of(
-                        "autoscaling:DescribeAutoScalingInstances ok",
-                        "autoscaling:DescribeAutoScalingGroups ok",
-                        "ec2:DescribeInstances ok",
-                        "ec2:DescribeInstances ok"),
-                calls);
-    }
-
-    @Test
-    void notifiesTheListenerHowACallFailed() {
-        Map<Answer, String> outcomes = Map.of(
-                FakeAws.autoScalingError(400, "Throttling", "it says no"),
-                "throttled",
-                FakeAws.autoScalingError(403, "AccessDenied", "it says no"),
-                "denied",
-                FakeAws.autoScalingError(403, "ExpiredToken", "it says no"),
-                "no-credentials",
-                FakeAws.autoScalingError(500, "InternalFailure", "it says no"),
-                "failed",
-                ScriptedServer.RESET,
-                "unreachable",
-                ScriptedServer.xml(200, "<html>login</html>"),
-                "failed");
-        outcomes.forEach((answer, outcome) -> {
-            aws.fails("DescribeAutoScalingInstances", answer);
-            assertEquals("autoscaling:DescribeAutoScalingInstances " + outcome, onlyCall());
-        });
-    }
-
-    private static String onlyCall() {
-        List<String> calls = new CopyOnWriteArrayList<>();
-        AwsGroupSource source = AwsGroupSource.create(
-                WarmKit.KIT.system(),
-                TestSettings.member().settings(),
-                (action, outcome) -> calls.add(action + " " + outcome));
-        assertThrows(CompletionException.class, () -> get(source.scan(TestSettings.NODE)));
-        assertEquals(1, calls.size());
-        return calls.get(0);
+        Group known = get(scan());
+        answer(GROUPS, autoScalingError(400, "Throttling", "Rate exceeded"));
+        assertFails(source().rescan(NODE, known), Kind.THROTTLED);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "400, Throttling, THROTTLED, true",
-        "503, RequestLimitExceeded, THROTTLED, true",
-        "400, RequestLimitExceeded, THROTTLED, true",
-        "403, AccessDenied, DENIED, false",
-        "403, UnauthorizedOperation, DENIED, false",
-        "401, OptInRequired, DENIED, false",
-        "403, ExpiredToken, NO_CREDENTIALS, true",
-        "403, InvalidClientTokenId, NO_CREDENTIALS, true",
-        "401, AuthFailure, NO_CREDENTIALS, true",
-        "403, RequestTimeTooSkewed, OTHER, true",
-        "500, InternalFailure, OTHER, true",
-        "503, ServiceUnavailable, OTHER, true",
-        "400, ValidationError, OTHER, false"
+        "400, Throttling, THROTTLED, throttled, true",
+        "503, RequestLimitExceeded, THROTTLED, throttled, true",
+        "400, RequestLimitExceeded, THROTTLED, throttled, true",
+        "403, AccessDenied, DENIED, denied, false",
+        "403, UnauthorizedOperation, DENIED, denied, false",
+        "401, OptInRequired, DENIED, denied, false",
+        "403, ExpiredToken, NO_CREDENTIALS, no-credentials, true",
+        "403, InvalidClientTokenId, NO_CREDENTIALS, no-credentials, true",
+        "401, AuthFailure, NO_CREDENTIALS, no-credentials, true",
+        "403, RequestTimeTooSkewed, OTHER, failed, true",
+        "500, InternalFailure, OTHER, failed, true",
+        "503, ServiceUnavailable, OTHER, failed, true",
+        "400, ValidationError, OTHER, failed, false"
     })
-    void classifiesFailures(int status, String code, Kind kind, boolean retryable) {
-        trio();
-        aws.fails("DescribeAutoScalingGroups", FakeAws.autoScalingError(status, code, "it says no"));
-        AwsFailure failure = failure(TestSettings.member());
-        assertEquals(kind, failure.kind());
+    void classifiesFailures(int status, String code, Kind kind, String outcome, boolean retryable) {
+        answer(GROUPS, autoScalingError(status, code, "it says no"));
+        AwsFailure failure = assertFails(scan(), kind, "autoscaling:" + GROUPS, code, "it says no");
         assertEquals(retryable, failure.retryable());
-        assertSays(failure, "autoscaling:DescribeAutoScalingGroups", code, "it says no");
-        assertEquals(1, aws.calls("DescribeAutoScalingGroups").size(), "the SDK must not try again by itself");
+        assertEquals(List.of("autoscaling:" + SELF + " ok", "autoscaling:" + GROUPS + " " + outcome), outcomes);
+        assertEquals(1, calls(GROUPS).size(), "the SDK must not try again by itself");
     }
 
     @Test
     void namesThePermissionThatIsMissing() {
-        trio();
-        aws.fails("DescribeInstances", FakeAws.ec2Error(403, "UnauthorizedOperation", "You are not authorized"));
-        assertFails(
-                TestSettings.member(), Kind.DENIED, "Allow the action ec2:DescribeInstances", "You are not authorized");
+        String error = element("Code", "UnauthorizedOperation") + element("Message", "You are not authorized");
+        answer(EC2, xml(403, element("Response/Errors/Error", error)));
+        assertFails(scan(), Kind.DENIED, "Allow the action ec2:DescribeInstances", "You are not authorized");
     }
 
     @Test
     void survivesAnErrorThatIsNoXml() {
-        trio();
-        aws.fails("DescribeInstances", ScriptedServer.text(502, "<html>Bad Gateway"));
-        AwsFailure failure = failure(TestSettings.member());
-        assertEquals(Kind.OTHER, failure.kind());
-        assertTrue(failure.retryable());
-        assertSays(failure, "502");
+        answer(EC2, ScriptedServer.text(502, "<html>Bad Gateway"));
+        assertTrue(assertFails(scan(), Kind.OTHER, "502").retryable());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"<html>login</html>", "garbage", "", "<DescribeInstancesResponse/>"})
     void doesNotTreatAnInvalidAnswerAsEmpty(String body) {
-        trio();
-        aws.fails("DescribeInstances", ScriptedServer.xml(200, body));
-        assertFails(TestSettings.member(), Kind.OTHER, "ec2:DescribeInstances failed: ");
+        answer(EC2, xml(200, body));
+        assertFails(scan(), Kind.OTHER, "ec2:DescribeInstances failed: ");
+        answer(SELF, xml(200, body));
+        outcomes.clear();
+        assertFails(scan(), Kind.OTHER, SELF + " failed: ");
+        assertEquals(List.of("autoscaling:" + SELF + " failed"), outcomes);
     }
 
     @Test
     void namesTheEndpointThatTimedOut() {
-        trio();
-        aws.fails("DescribeInstances", ScriptedServer.HANG);
-        AwsFailure failure = failure(TestSettings.member());
-        assertEquals(Kind.UNREACHABLE, failure.kind());
-        assertTrue(failure.retryable());
-        assertSays(failure, "ec2:DescribeInstances", "no answer from " + aws.url() + " within 2000 ms", "VPC endpoint");
+        settings.timeout = Duration.ofSeconds(1);
+        answer(SELF, ScriptedServer.HANG);
+        String reason = "no answer from " + server.url() + " within 1000 ms";
+        assertTrue(assertFails(scan(), Kind.UNREACHABLE, SELF, reason, "VPC endpoint")
+                .retryable());
     }
 
     @Test
-    void saysWhatBroke() {
-        trio();
-        aws.fails("DescribeInstances", ScriptedServer.RESET);
-        assertFails(TestSettings.member(), Kind.UNREACHABLE, "no answer from " + aws.url());
-        assertEquals(1, aws.calls("DescribeInstances").size());
+    void namesTheEndpointThatResetTheConnection() {
+        answer(EC2, ScriptedServer.RESET);
+        assertFails(scan(), Kind.UNREACHABLE, "ec2:DescribeInstances", "no answer from " + server.url());
+        assertEquals(1, calls(EC2).size());
+        assertEquals(List.of("ec2:DescribeInstances unreachable"), outcomes.subList(2, outcomes.size()));
     }
 
     @Test
-    void namesTheEndpointThatRefusedTheConnection() {
+    void usesTheGeneralEndpointUnlessTheServicesHaveTheirOwn() {
         URI nowhere = ScriptedServer.nowhere();
-        System.setProperty("aws.endpointUrl", nowhere.toString());
-        assertFails(
-                TestSettings.member(),
-                Kind.UNREACHABLE,
-                "no answer from " + nowhere + ": connection refused",
-                "AWS_ENDPOINT_URL");
+        setProperty("aws.endpointUrl", nowhere);
+        assertFails(scan(), Kind.UNREACHABLE, "no answer from " + nowhere + ": connection refused", "AWS_ENDPOINT_URL");
+        setProperty("aws.endpointUrlAutoScaling", server.url());
+        setProperty("aws.endpointUrlEc2", server.url());
+        assertEquals("etcd", get(scan()).name());
     }
 
-    @Test
-    void prefersTheServiceEndpointToTheGeneralOne() {
-        trio();
-        System.setProperty("aws.endpointUrl", ScriptedServer.nowhere().toString());
-        System.setProperty("aws.endpointUrlAutoScaling", aws.url().toString());
-        System.setProperty("aws.endpointUrlEc2", aws.url().toString());
-        try {
-            assertEquals("etcd", scan(TestSettings.member()).name());
-        } finally {
-            System.clearProperty("aws.endpointUrlAutoScaling");
-            System.clearProperty("aws.endpointUrlEc2");
-        }
+    private CompletionStage<Group> scan() {
+        return source().scan(NODE);
+    }
+
+    private Optional<Group> rescan(Group known) {
+        return get(source().rescan(NODE, known));
+    }
+
+    private Found lookUp(Set<InstanceId> ids, String... hosts) {
+        return get(source().lookUp(NODE, ids, addresses(hosts)));
+    }
+
+    private void proxyByTag(String value) {
+        settings.proxyGroup = Optional.of(value);
+        settings.byTag = true;
+    }
+
+    /** Everything that EC2 was asked for, as {@code filter=value}. */
+    private Set<String> ec2Filters() {
+        return calls(EC2).stream()
+                .flatMap(call -> call.keySet().stream()
+                        .filter(key -> key.startsWith("Filter.1.Value."))
+                        .map(key -> call.get("Filter.1.Name") + "=" + call.get(key)))
+                .collect(Collectors.toSet());
+    }
+
+    private static InstanceId id(int n) {
+        return new InstanceId("i-%08x".formatted(n));
+    }
+
+    private static Instance found(int n, String state) {
+        Optional<Address> address = Optional.of(Address.parse("10.0.0." + n));
+        return new Instance(id(n), lifecycle(state), InstanceState.RUNNING, address, addresses("host-" + n), "b");
+    }
+
+    private static Instance notFound(int n, String state, String zone) {
+        return new Instance(id(n), lifecycle(state), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), zone);
+    }
+
+    private static Optional<LifecycleState> lifecycle(String state) {
+        return state.isEmpty() ? Optional.empty() : Optional.of(new LifecycleState(state));
+    }
+
+    private void selfIsIn(String group, String state) {
+        String self = element("AutoScalingGroupName", group) + placement(1, state);
+        answer(SELF, autoScalingResult(SELF, element("AutoScalingInstances/member", self)));
+    }
+
+    private void groupsAre(String... groups) {
+        answer(GROUPS, groups(String.join("", groups), ""));
+    }
+
+    private void instancesAre(String... instances) {
+        answer(EC2, instances(String.join("", instances), ""));
+    }
+
+    private static Answer groups(String groups, String nextToken) {
+        return autoScalingResult(GROUPS, element("AutoScalingGroups", groups) + element("NextToken", nextToken));
+    }
+
+    private static String group(String name, int desired, String tags, String... instances) {
+        String head = element("AutoScalingGroupName", name) + element("DesiredCapacity", "" + desired);
+        return element("member", head, element("Tags", tags), element("Instances", instances));
+    }
+
+    private static String tag(String key, String value) {
+        return element("member", element("Key", key), element("Value", value));
+    }
+
+    private static String inService(int... numbers) {
+        return IntStream.of(numbers).mapToObj(n -> listed(n, "InService")).collect(Collectors.joining());
+    }
+
+    private static String listed(int n, String state) {
+        return element("member", placement(n, state));
+    }
+
+    private static String placement(int n, String state) {
+        return element("InstanceId", "" + id(n)) + element("LifecycleState", state) + element("AvailabilityZone", "c");
+    }
+
+    private static Answer instances(String instances, String nextToken) {
+        String page = element("reservationSet", instances) + element("nextToken", nextToken);
+        return xml(200, element(EC2 + "Response", element("requestId", "r-1"), page));
+    }
+
+    private static String running(int n) {
+        return instance(n, "running", element("privateIpAddress", "10.0." + n / 250 + "." + n % 250));
+    }
+
+    private static String instance(int n, String state, String addresses) {
+        return element(
+                "item/instancesSet/item",
+                element("instanceId", id(n).value()),
+                element("instanceState/name", state),
+                element("privateDnsName", "host-" + n),
+                element("vpcId", "vpc-1"),
+                element("placement/availabilityZone", "b"),
+                addresses);
     }
 }

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    private static LongSummaryStatistics waits(int failures, boolean patient) {
+    private static LongSummaryStatistics waits(int failures, boolean throttled) {
         RandomGenerator random = new SplittableRandom(7);
         return LongStream.range(0, 20_000)
-                .map(i -> BACKOFF.after(failures, patient, random).toMillis())
+                .map(i -> BACKOFF.after(failures, throttled, random).toMillis())
                 .summaryStatistics();
     }
 
@@ -35,7 +35,7 @@ class BackoffTest {
     }
 
     @Test
-    void waitsLongerOnRequest() {
+    void waitsLongerWhenThrottled() {
         assertEquals(200, waits(1, true).getMin());
         assertEquals(400, waits(1, true).getMax());
     }
@@ -43,5 +43,10 @@ class BackoffTest {
     @Test
     void doesNotWaitIfTheBaseIsZero() {
         assertEquals(Duration.ZERO, new Backoff(Duration.ZERO, Duration.ZERO).after(3, true, new SplittableRandom(1)));
+    }
+
+    @Test
+    void roundsAShortWaitUp() {
+        assertEquals("busy; retrying in 0.1 s", Backoff.describe(new Exception("busy"), Duration.ofMillis(75)));
     }
 }

@@ -33,6 +33,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupScannerTest {
     private static final Node NODE = TestSettings.NODE;
@@ -73,7 +74,7 @@ class GroupScannerTest {
                     return lookUps.ask(ids);
                 }
             },
-            TestSettings.member().settings(),
+            new TestSettings().build(),
             () -> now,
             new SplittableRandom()));
 
@@ -88,6 +89,11 @@ class GroupScannerTest {
     private void scanAt(int secondsAfterNoon, Depth depth) {
         now = NOON.plusSeconds(secondsAfterNoon);
         scan(depth);
+    }
+
+    private void succeeds(Group group) {
+        scans.next().answer().complete(group);
+        asker.expectMessage(new Scanned(group, now));
     }
 
     private void fails(AwsFailure failure) {
@@ -110,14 +116,12 @@ class GroupScannerTest {
         asker.expectMessage(new Scanned(GROUP, NOON));
 
         scan(Depth.LIGHT);
-        scans.next().answer().complete(GROWN);
-        asker.expectMessage(new Scanned(GROWN, NOON));
+        succeeds(GROWN);
     }
 
     private void scanAtNoon() {
         scan(Depth.FULL);
-        scans.next().answer().complete(GROUP);
-        asker.expectMessage(new Scanned(GROUP, NOON));
+        succeeds(GROUP);
     }
 
     @Test
@@ -149,18 +153,11 @@ class GroupScannerTest {
         scans.expectNone();
     }
 
-    @Test
-    void asksAgainWhenTheLastScanIsOld() {
+    @ParameterizedTest
+    @ValueSource(ints = {5, -1})
+    void asksAgainWhenTheLastScanIsOldOrTheClockWasSetBack(int seconds) {
         scanAtNoon();
-        scanAt(5, Depth.FULL);
-        scans.next();
-    }
-
-    @Test
-    void asksAgainWhenTheClockWasSetBack() {
-        scanAtNoon();
-        now = NOON.minusSeconds(1);
-        scan(Depth.FULL);
+        scanAt(seconds, Depth.FULL);
         scans.next();
     }
 
@@ -177,8 +174,7 @@ class GroupScannerTest {
         scans.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
         scans.expectNone();
         time.timePasses(Duration.ofMillis(1001));
-        scans.next().answer().complete(GROUP);
-        asker.expectMessage(new Scanned(GROUP, NOON));
+        succeeds(GROUP);
     }
 
     @Test
@@ -215,18 +211,13 @@ class GroupScannerTest {
     }
 
     @Test
-    void doesNotRetryPermanentFailures() {
-        scan(Depth.FULL);
+    void neitherRetriesNorCachesAPermanentFailureNorHidesItBehindAnOldScan() {
+        scanAtNoon();
+        scanAt(5, Depth.FULL);
         fails(failure(Kind.DENIED));
         scans.expectNone();
-    }
-
-    @Test
-    void doesNotHideAFailureBehindAnOldScan() {
-        scanAtNoon();
-        now = NOON.plusSeconds(5);
         scan(Depth.FULL);
-        fails(failure(Kind.DENIED));
+        scans.next();
     }
 
     @ParameterizedTest
@@ -247,14 +238,6 @@ class GroupScannerTest {
     }
 
     @Test
-    void doesNotCacheThatAwsIsUnreachable() {
-        scan(Depth.FULL);
-        fails(failure(Kind.DENIED));
-        scan(Depth.FULL);
-        scans.next();
-    }
-
-    @Test
     void buildsALightScanOnTheLastFullOne() {
         scanAtNoon();
         scanAt(5, Depth.LIGHT);
@@ -271,8 +254,7 @@ class GroupScannerTest {
         scanAt(9, Depth.LIGHT);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
         scan(Depth.FULL);
-        scans.next().answer().complete(GROUP);
-        asker.expectMessage(new Scanned(GROUP, now));
+        succeeds(GROUP);
         scanAt(13, Depth.LIGHT);
         asker.expectMessage(new Scanned(GROUP, NOON.plusSeconds(9)));
         rescans.expectNone();
@@ -288,8 +270,7 @@ class GroupScannerTest {
     @Test
     void scansInFullForALightRequestWhenThereWasNoScan() {
         scan(Depth.LIGHT);
-        scans.next().answer().complete(GROUP);
-        asker.expectMessage(new Scanned(GROUP, NOON));
+        succeeds(GROUP);
         rescans.expectNone();
     }
 
@@ -316,8 +297,7 @@ class GroupScannerTest {
         scanAtNoon();
         scanAt(5, Depth.LIGHT);
         rescans.next().answer().complete(Optional.empty());
-        scans.next().answer().complete(GROWN);
-        asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
+        succeeds(GROWN);
         // The result is cached as a full scan.
         scan(Depth.FULL);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));

@@ -1,7 +1,5 @@
 package io.etcdaws.aws;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.etcdaws.Calls;
 import io.etcdaws.OneThread;
 import io.etcdaws.aws.MetadataReader.Identified;
@@ -9,12 +7,8 @@ import io.etcdaws.aws.MetadataReader.MetadataFailed;
 import io.etcdaws.aws.MetadataReader.Read;
 import io.etcdaws.aws.MetadataReader.Reply;
 import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Notice;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -25,29 +19,19 @@ class MetadataReaderTest {
     private final Calls<String, Node> calls = new Calls<>();
     private final TestProbe<Reply> asker = OneThread.KIT.createTestProbe();
     private final ActorRef<MetadataReader.Command> reader = OneThread.KIT.spawn(MetadataReader.create(
-            new InstanceMetadata() {
-                @Override
-                public CompletionStage<Node> node() {
-                    return calls.ask("node");
-                }
-
-                @Override
-                public CompletionStage<Optional<Notice>> notice() {
-                    return CompletableFuture.completedFuture(Optional.empty());
-                }
-            },
-            TestSettings.member().settings(),
-            new SplittableRandom()));
+            new FakeMetadata(calls, new Calls<>()), new TestSettings().build(), new SplittableRandom()));
 
     private static AwsFailure failure(boolean retryable) {
         return new AwsFailure(AwsFailure.Kind.OTHER, "it is gone", retryable, null);
     }
 
     @Test
-    void reportsWhichInstanceThisIs() {
-        reader.tell(new Read(asker.ref()));
-        calls.next().answer().complete(TestSettings.NODE);
-        asker.expectMessage(new Identified(TestSettings.NODE));
+    void readsWhichInstanceThisIsForEachRequest() {
+        for (int i = 0; i < 2; i++) {
+            reader.tell(new Read(asker.ref()));
+            calls.next().answer().complete(TestSettings.NODE);
+            asker.expectMessage(new Identified(TestSettings.NODE));
+        }
     }
 
     @Test
@@ -60,12 +44,6 @@ class MetadataReaderTest {
         call.answer().complete(TestSettings.NODE);
         asker.expectMessage(new Identified(TestSettings.NODE));
         other.expectMessage(new Identified(TestSettings.NODE));
-    }
-
-    @Test
-    void readsAgainForALaterRequest() {
-        reportsWhichInstanceThisIs();
-        reportsWhichInstanceThisIs();
     }
 
     @Test
@@ -87,7 +65,6 @@ class MetadataReaderTest {
     void doesNotRetryPermanentFailures() {
         reader.tell(new Read(asker.ref()));
         calls.next().answer().completeExceptionally(failure(false));
-        assertEquals(
-                "it is gone", asker.expectMessageClass(MetadataFailed.class).message());
+        asker.expectMessage(new MetadataFailed("it is gone"));
     }
 }

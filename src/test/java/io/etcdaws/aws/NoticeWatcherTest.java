@@ -5,21 +5,20 @@ import io.etcdaws.OneThread;
 import io.etcdaws.aws.NoticeWatcher.Event;
 import io.etcdaws.aws.NoticeWatcher.Noticed;
 import io.etcdaws.aws.NoticeWatcher.NoticesUnknown;
-import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Notice.Kind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class NoticeWatcherTest {
+    private static final boolean REPORTED = true;
+    private static final boolean SILENT = false;
     private static final Notice RISK = new Notice(Kind.AT_RISK, "a recommendation");
     private static final Notice END = new Notice(Kind.TERMINATING, "it ends");
     /** The interval is ten seconds, give or take one. */
@@ -33,69 +32,44 @@ class NoticeWatcherTest {
 
     @BeforeEach
     void watch() {
-        OneThread.KIT.spawn(NoticeWatcher.create(
-                new InstanceMetadata() {
-                    @Override
-                    public CompletionStage<Node> node() {
-                        return CompletableFuture.completedFuture(TestSettings.NODE);
-                    }
-
-                    @Override
-                    public CompletionStage<Optional<Notice>> notice() {
-                        return readings.ask("notice");
-                    }
-                },
-                Duration.ofSeconds(10),
-                subscriber.ref(),
-                new SplittableRandom()));
+        InstanceMetadata metadata = new FakeMetadata(new Calls<>(), readings);
+        OneThread.KIT.spawn(
+                NoticeWatcher.create(metadata, Duration.ofSeconds(10), subscriber.ref(), new SplittableRandom()));
     }
 
-    private void reads(Optional<Notice> notice) {
+    private void read(Optional<Notice> notice, boolean reported) {
         readings.next().answer().complete(notice);
+        awaitNextReading(new Noticed(notice), reported);
     }
 
-    private void fails(String message) {
-        readings.next().answer().completeExceptionally(new CompletionException(failure(message)));
+    private void fail(String message, boolean reported) {
+        AwsFailure failure = AwsFailure.of(AwsFailure.Kind.OTHER, message);
+        readings.next().answer().completeExceptionally(new CompletionException(failure));
+        awaitNextReading(new NoticesUnknown(message), reported);
     }
 
-    private static AwsFailure failure(String message) {
-        return new AwsFailure(AwsFailure.Kind.OTHER, message, true, null);
-    }
-
-    /** Advances time to the next reading. */
-    private void anIntervalLater() {
+    private void awaitNextReading(Event event, boolean reported) {
+        if (reported) {
+            subscriber.expectMessage(event);
+        }
         readings.expectNone();
         time.timePasses(LONGEST);
-    }
-
-    private void tellsNothing() {
         subscriber.expectNoMessage(Duration.ZERO);
     }
 
     @Test
     void reportsWhatChangesAndNothingElse() {
-        reads(Optional.empty());
-        subscriber.expectMessage(new Noticed(Optional.empty()));
-        anIntervalLater();
-        reads(Optional.empty());
-        anIntervalLater();
-        tellsNothing();
-        reads(Optional.of(RISK));
-        subscriber.expectMessage(new Noticed(Optional.of(RISK)));
-        anIntervalLater();
-        reads(Optional.of(RISK));
-        anIntervalLater();
-        tellsNothing();
-        reads(Optional.of(END));
-        subscriber.expectMessage(new Noticed(Optional.of(END)));
-        anIntervalLater();
-        reads(Optional.empty());
-        subscriber.expectMessage(new Noticed(Optional.empty()));
+        read(Optional.empty(), REPORTED);
+        read(Optional.empty(), SILENT);
+        read(Optional.of(RISK), REPORTED);
+        read(Optional.of(RISK), SILENT);
+        read(Optional.of(END), REPORTED);
+        read(Optional.empty(), REPORTED);
     }
 
     @Test
     void readsAgainAfterAboutAnInterval() {
-        reads(Optional.empty());
+        readings.next().answer().complete(Optional.empty());
         readings.expectNone();
         time.timePasses(SHORTEST);
         readings.expectNone();
@@ -112,44 +86,27 @@ class NoticeWatcherTest {
 
     @Test
     void reportsOnceThatReadingsFailAndContinues() {
-        fails("it is gone");
-        subscriber.expectMessage(new NoticesUnknown("it is gone"));
-        anIntervalLater();
-        fails("it is gone");
-        anIntervalLater();
-        tellsNothing();
-        fails("it answers 503");
-        subscriber.expectMessage(new NoticesUnknown("it answers 503"));
+        fail("it is gone", REPORTED);
+        fail("it is gone", SILENT);
+        fail("it answers 503", REPORTED);
     }
 
     @Test
     void reportsAgainAfterAFewMinutesThatReadingsFail() {
-        fails("it is gone");
-        subscriber.expectMessage(new NoticesUnknown("it is gone"));
+        fail("it is gone", REPORTED);
+        // The last of these fails after 297 seconds.
         for (int i = 0; i < 27; i++) {
-            anIntervalLater();
-            fails("it is gone");
+            fail("it is gone", SILENT);
         }
-        // At most 297 seconds have passed.
-        anIntervalLater();
-        tellsNothing();
-        fails("it is gone");
-        subscriber.expectMessage(new NoticesUnknown("it is gone"));
+        fail("it is gone", REPORTED);
     }
 
     @Test
     void reportsTheNoticeWhenReadingsRecover() {
-        reads(Optional.empty());
-        subscriber.expectMessage(new Noticed(Optional.empty()));
-        anIntervalLater();
-        fails("it is gone");
-        subscriber.expectMessage(new NoticesUnknown("it is gone"));
-        anIntervalLater();
-        reads(Optional.empty());
-        subscriber.expectMessage(new Noticed(Optional.empty()));
+        read(Optional.empty(), REPORTED);
+        fail("it is gone", REPORTED);
+        read(Optional.empty(), REPORTED);
         time.timePasses(Duration.ofMinutes(6));
-        reads(Optional.empty());
-        anIntervalLater();
-        tellsNothing();
+        read(Optional.empty(), SILENT);
     }
 }

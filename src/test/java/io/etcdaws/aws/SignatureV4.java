@@ -1,7 +1,8 @@
 package io.etcdaws.aws;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.etcdaws.ScriptedServer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -21,7 +22,7 @@ final class SignatureV4 {
     private SignatureV4() {}
 
     /** Whether the request, without a query, is signed with that secret. */
-    static boolean holds(ScriptedServer.Request request, String secret) {
+    static boolean holds(ScriptedServer.Request request, String secret) throws GeneralSecurityException {
         Matcher given = AUTHORIZATION.matcher(request.header("Authorization").orElse(""));
         if (!given.matches()) {
             return false;
@@ -34,28 +35,19 @@ final class SignatureV4 {
                 + "\n" + given.group(6) + "\n" + hash(request.body());
         String toSign = "AWS4-HMAC-SHA256\n" + request.header("X-Amz-Date").orElseThrow() + "\n" + given.group(2) + "\n"
                 + hash(canonical);
-        byte[] key = mac(("AWS4" + secret).getBytes(StandardCharsets.UTF_8), given.group(3));
+        byte[] key = mac(("AWS4" + secret).getBytes(UTF_8), given.group(3));
         key = mac(mac(mac(key, given.group(4)), given.group(5)), "aws4_request");
         return signed.contains("host")
                 && HexFormat.of().formatHex(mac(key, toSign)).equals(given.group(7));
     }
 
-    private static String hash(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
-        }
+    private static String hash(String text) throws GeneralSecurityException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 
-    private static byte[] mac(byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new AssertionError(e);
-        }
+    private static byte[] mac(byte[] key, String text) throws GeneralSecurityException {
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(key, "HmacSHA256"));
+        return mac.doFinal(text.getBytes(UTF_8));
     }
 }

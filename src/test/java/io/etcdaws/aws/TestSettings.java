@@ -13,58 +13,20 @@ final class TestSettings {
     static final Node NODE =
             new Node(new InstanceId("i-00000001"), Address.parse("10.0.0.1"), "eu-central-1", "eu-central-1a");
 
-    private URI metadataEndpoint = URI.create("http://169.254.169.254");
-    private boolean metadataV1Allowed;
-    private Optional<String> region = Optional.empty();
-    private Optional<String> groupName = Optional.empty();
-    private Optional<String> proxyGroup = Optional.empty();
-    private boolean byTag;
-    private IpFamily ipFamily = IpFamily.AUTO;
+    URI metadataEndpoint = URI.create("http://169.254.169.254");
+    boolean metadataV1Allowed;
+    Optional<String> region = Optional.empty();
+    Optional<String> groupName = Optional.empty();
+    Optional<String> proxyGroup = Optional.empty();
+    boolean byTag;
+    IpFamily ipFamily = IpFamily.AUTO;
+    Duration timeout = Duration.ofSeconds(20);
 
-    static TestSettings member() {
-        return new TestSettings();
-    }
-
-    TestSettings metadataAt(URI endpoint) {
-        metadataEndpoint = endpoint;
-        return this;
-    }
-
-    TestSettings allowingV1() {
-        metadataV1Allowed = true;
-        return this;
-    }
-
-    TestSettings inRegion(String name) {
-        region = Optional.of(name);
-        return this;
-    }
-
-    TestSettings ofGroup(String name) {
-        groupName = Optional.of(name);
-        return this;
-    }
-
-    TestSettings proxyOf(String name) {
-        proxyGroup = Optional.of(name);
-        return this;
-    }
-
-    TestSettings proxyOfTagged(String value) {
-        byTag = true;
-        return proxyOf(value);
-    }
-
-    TestSettings over(IpFamily family) {
-        ipFamily = family;
-        return this;
-    }
-
-    AwsSettings settings() {
+    AwsSettings build() {
         return new AwsSettings(
                 metadataEndpoint,
                 metadataV1Allowed,
-                Duration.ofMillis(600),
+                timeout,
                 region,
                 groupName,
                 proxyGroup,
@@ -73,7 +35,7 @@ final class TestSettings {
                 "etcd-aws:cluster-id",
                 Optional.of("etcd-launch"),
                 Optional.empty(),
-                Duration.ofMillis(2000),
+                timeout,
                 3,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(20),
