@@ -56,7 +56,9 @@ final class AwsService<C extends SdkClient> {
     }
 
     synchronized void close() {
-        for (CompletionStage<C> client : clients.values()) { client.thenAccept(SdkClient::close); }
+        for (CompletionStage<C> client : clients.values()) {
+            client.thenAccept(SdkClient::close);
+        }
     }
 
     <R extends AwsResponse> CompletionStage<R> call(Node node, String action, Function<C, CompletionStage<R>> request) {

@@ -1,6 +1,5 @@
 package io.etcdaws.snapshot;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -12,10 +11,11 @@ import java.util.Optional;
  * A snapshot whose end is checked while it is read: its last 32 bytes must be the SHA-256 of everything before them. Otherwise the
  * read that reaches the end fails.
  */
-public final class CheckedSnapshot extends FilterInputStream {
+public final class CheckedSnapshot extends InputStream {
     private static final int HASH_BYTES = 32;
 
-    private final MessageDigest digest;
+    private final InputStream snapshot;
+    private final MessageDigest digest = sha256Digest();
 
     /** The last bytes read, which may be the hash. */
     private final byte[] last = new byte[HASH_BYTES];
@@ -32,9 +32,8 @@ public final class CheckedSnapshot extends FilterInputStream {
      * @param expected the SHA-256 that its database must have, if that is known
      */
     public CheckedSnapshot(InputStream snapshot, Optional<String> expected) {
-        super(snapshot);
+        this.snapshot = snapshot;
         this.expected = expected;
-        this.digest = sha256Digest();
     }
 
     static MessageDigest sha256Digest() {
@@ -53,7 +52,7 @@ public final class CheckedSnapshot extends FilterInputStream {
 
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
-        int count = super.read(into, from, length);
+        int count = snapshot.read(into, from, length);
         if (count < 0) {
             finish();
             return count;
@@ -88,13 +87,8 @@ public final class CheckedSnapshot extends FilterInputStream {
     }
 
     @Override
-    public long skip(long count) {
-        throw new UnsupportedOperationException("every byte must be checked");
-    }
-
-    @Override
-    public boolean markSupported() {
-        return false;
+    public void close() throws IOException {
+        snapshot.close();
     }
 
     /** Bytes of the database, without the hash, once it was read to the end. */

@@ -71,7 +71,34 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         deleteAbandoned(directory);
         // Created for its owner only.
         Path unfinished = Files.createTempFile(directory, UNFINISHED, "");
-        return new FileUpload(unfinished, Files.newOutputStream(unfinished), target);
+        OutputStream out = Files.newOutputStream(unfinished);
+        return new Upload() {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                out.write(bytes, from, length);
+            }
+
+            /** A hard link is created only if the name is free, unlike a renamed file, which would replace another. */
+            @Override
+            public boolean commit() throws IOException {
+                out.close();
+                try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                    written.force(true);
+                }
+                try {
+                    Files.createLink(target, unfinished);
+                    return true;
+                } catch (FileAlreadyExistsException e) {
+                    return false;
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                out.close();
+                Files.deleteIfExists(unfinished);
+            }
+        };
     }
 
     /** Deletes the temporary files of killed writers. No write takes a whole day. */
@@ -109,47 +136,4 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public void close() {}
-
-    private static final class FileUpload extends Upload {
-        private final Path unfinished;
-        private final OutputStream out;
-        private final Path target;
-
-        FileUpload(Path unfinished, OutputStream out, Path target) {
-            this.unfinished = unfinished;
-            this.out = out;
-            this.target = target;
-        }
-
-        @Override
-        public void write(int oneByte) throws IOException {
-            out.write(oneByte);
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int length) throws IOException {
-            out.write(bytes, from, length);
-        }
-
-        /** A hard link is created only if the name is free, unlike a renamed file, which would replace another. */
-        @Override
-        public boolean commit() throws IOException {
-            out.close();
-            try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-            try {
-                Files.createLink(target, unfinished);
-                return true;
-            } catch (FileAlreadyExistsException e) {
-                return false;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            out.close();
-            Files.deleteIfExists(unfinished);
-        }
-    }
 }

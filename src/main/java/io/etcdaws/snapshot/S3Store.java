@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,8 @@ import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /**
  * Objects in an S3 bucket. They are sent and fetched in parts, so memory is small and constant, and the SDK can repeat what fails.
@@ -93,18 +91,10 @@ public final class S3Store implements SnapshotStore {
 
     @Override
     public List<String> list(String below) throws IOException {
-        List<String> names = new ArrayList<>();
-        @Nullable String next = null;
-        do {
-            @Nullable String token = next;
-            ListObjectsV2Response page = call(
-                    "s3:ListBucket",
-                    () -> s3.listObjectsV2(request ->
-                            request.bucket(bucket).prefix(prefix + below).continuationToken(token)));
-            page.contents().stream().map(S3Object::key).forEach(key -> names.add(key.substring(prefix.length())));
-            next = page.nextContinuationToken();
-        } while (next != null);
-        return names.stream().sorted().toList();
+        List<String> keys = new ArrayList<>();
+        var pages = s3.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + below));
+        await("s3:ListBucket", pages.subscribe(page -> page.contents().forEach(it -> keys.add(it.key()))));
+        return keys.stream().map(key -> key.substring(prefix.length())).sorted().toList();
     }
 
     @Override
@@ -120,9 +110,8 @@ public final class S3Store implements SnapshotStore {
     @Override
     public Instant tryToWrite() throws IOException {
         String key = prefix + UUID.randomUUID();
-        CreateMultipartUploadResponse upload = call(
-                "s3:PutObject",
-                () -> s3.createMultipartUpload(request -> request.bucket(bucket).key(key)));
+        CreateMultipartUploadResponse upload = await(
+                "s3:PutObject", s3.createMultipartUpload(it -> it.bucket(bucket).key(key)));
         abort(key, upload.uploadId());
         return upload.sdkHttpResponse()
                 .firstMatchingHeader("Date")
@@ -131,17 +120,14 @@ public final class S3Store implements SnapshotStore {
     }
 
     private void abort(String key, String upload) throws IOException {
-        call(
+        await(
                 "s3:AbortMultipartUpload",
-                () -> s3.abortMultipartUpload(
-                        request -> request.bucket(bucket).key(key).uploadId(upload)));
+                s3.abortMultipartUpload(it -> it.bucket(bucket).key(key).uploadId(upload)));
     }
 
     @Override
     public void delete(String name) throws IOException {
-        call(
-                "s3:DeleteObject",
-                () -> s3.deleteObject(request -> request.bucket(bucket).key(prefix + name)));
+        await("s3:DeleteObject", s3.deleteObject(it -> it.bucket(bucket).key(prefix + name)));
     }
 
     @Override
@@ -155,11 +141,7 @@ public final class S3Store implements SnapshotStore {
         transport.close();
     }
 
-    private <T> T call(String action, Supplier<CompletableFuture<T>> call) throws IOException {
-        return end(action, call.get());
-    }
-
-    private <T> T end(String action, CompletableFuture<T> call) throws IOException {
+    private <T> T await(String action, CompletableFuture<T> call) throws IOException {
         try {
             return call.join();
         } catch (CompletionException e) {
@@ -196,7 +178,7 @@ public final class S3Store implements SnapshotStore {
 
         private ResponseBytes<GetObjectResponse> first(String name) throws IOException {
             try {
-                return call("s3:GetObject", () -> get(0, null));
+                return await("s3:GetObject", get(0, null));
             } catch (IOException e) {
                 if (status(e) == 404 && String.valueOf(e.getMessage()).contains("NoSuchKey")) {
                     throw new NoSuchFileException(location + "/" + name);
@@ -207,7 +189,7 @@ public final class S3Store implements SnapshotStore {
 
         private CompletableFuture<ResponseBytes<GetObjectResponse>> get(long from, @Nullable String unchanged) {
             return s3.getObject(
-                    request -> request.bucket(bucket)
+                    it -> it.bucket(bucket)
                             .key(key)
                             .ifMatch(unchanged)
                             .range("bytes=" + from + "-" + (from + FETCHED_BYTES - 1)),
@@ -230,7 +212,7 @@ public final class S3Store implements SnapshotStore {
                 if (next.isEmpty()) {
                     return -1;
                 }
-                part = end("s3:GetObject", next.get()).asByteBuffer();
+                part = await("s3:GetObject", next.get()).asByteBuffer();
                 fetched += part.remaining();
                 next = fetch();
             }
@@ -257,18 +239,13 @@ public final class S3Store implements SnapshotStore {
 
         private final List<CompletedPart> parts = new ArrayList<>();
         private Optional<String> id = Optional.empty();
-        private Optional<CompletableFuture<?>> sending = Optional.empty();
+        private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
         private byte[] part = new byte[PART_BYTES];
         private int filled;
         private Optional<byte[]> free = Optional.empty();
 
         PartsUpload(String key) {
             this.key = key;
-        }
-
-        @Override
-        public void write(int oneByte) throws IOException {
-            write(new byte[] {(byte) oneByte}, 0, 1);
         }
 
         @Override
@@ -287,52 +264,36 @@ public final class S3Store implements SnapshotStore {
 
         private void send() throws IOException {
             if (id.isEmpty()) {
-                id = Optional.of(call(
-                                "s3:PutObject",
-                                () -> s3.createMultipartUpload(request -> request.bucket(bucket)
-                                        .key(key)
-                                        .metadata(Map.of(WRITER, writer))
-                                        .checksumAlgorithm(ChecksumAlgorithm.SHA256)))
-                        .uploadId());
+                var created = s3.createMultipartUpload(it -> it.bucket(bucket)
+                        .key(key)
+                        .metadata(Map.of(WRITER, writer))
+                        .checksumAlgorithm(ChecksumAlgorithm.SHA256));
+                id = Optional.of(await("s3:PutObject", created).uploadId());
             }
-            awaitSent();
+            await("s3:PutObject", sending);
             byte[] full = part;
             String checksum = sha256(full, filled);
             int number = parts.size() + 1;
-            String upload = id.get();
-            sending = Optional.of(s3.uploadPart(
-                            request -> request.bucket(bucket)
-                                    .key(key)
-                                    .uploadId(upload)
-                                    .partNumber(number)
-                                    .checksumSHA256(checksum),
-                            body(full, filled))
-                    .thenAccept(sent -> parts.add(CompletedPart.builder()
-                            .partNumber(number)
-                            .eTag(sent.eTag())
-                            .checksumSHA256(checksum)
-                            .build())));
+            var request = UploadPartRequest.builder().bucket(bucket).key(key).uploadId(id.get());
+            var receipt = CompletedPart.builder().partNumber(number).checksumSHA256(checksum);
+            sending = s3.uploadPart(
+                            request.partNumber(number).checksumSHA256(checksum).build(), body(full, filled))
+                    .thenAccept(sent -> parts.add(receipt.eTag(sent.eTag()).build()));
             part = free.orElseGet(() -> new byte[PART_BYTES]);
             free = Optional.of(full);
             filled = 0;
-        }
-
-        private void awaitSent() throws IOException {
-            if (sending.isPresent()) {
-                end("s3:PutObject", sending.get());
-                sending = Optional.empty();
-            }
         }
 
         @Override
         public boolean commit() throws IOException {
             if (id.isPresent()) {
                 send();
-                awaitSent();
+                await("s3:PutObject", sending);
             }
             for (int conflicts = 0; ; conflicts++) {
                 try {
-                    call("s3:PutObject", () -> id.isPresent() ? complete(id.get()) : putWhole());
+                    CompletableFuture<?> last = id.isPresent() ? complete(id.get()) : putWhole();
+                    await("s3:PutObject", last);
                     id = Optional.empty();
                     return true;
                 } catch (IOException e) {
@@ -347,34 +308,28 @@ public final class S3Store implements SnapshotStore {
             }
         }
 
-        private CompletableFuture<Boolean> complete(String upload) {
-            return s3.completeMultipartUpload(request -> request.bucket(bucket)
-                            .key(key)
-                            .uploadId(upload)
-                            .ifNoneMatch(ANY)
-                            .multipartUpload(all -> all.parts(parts)))
-                    .thenApply(done -> true);
+        private CompletableFuture<?> complete(String upload) {
+            return s3.completeMultipartUpload(it -> it.bucket(bucket)
+                    .key(key)
+                    .uploadId(upload)
+                    .ifNoneMatch(ANY)
+                    .multipartUpload(all -> all.parts(parts)));
         }
 
-        private CompletableFuture<Boolean> putWhole() {
+        private CompletableFuture<?> putWhole() {
             return s3.putObject(
-                            request -> request.bucket(bucket)
-                                    .key(key)
-                                    .metadata(Map.of(WRITER, writer))
-                                    .ifNoneMatch(ANY)
-                                    .checksumSHA256(sha256(part, filled)),
-                            body(part, filled))
-                    .thenApply(done -> true);
+                    it -> it.bucket(bucket)
+                            .key(key)
+                            .metadata(Map.of(WRITER, writer))
+                            .ifNoneMatch(ANY)
+                            .checksumSHA256(sha256(part, filled)),
+                    body(part, filled));
         }
 
         private boolean isOwn() throws IOException {
-            return call(
-                            "s3:GetObject",
-                            () -> s3.headObject(
-                                    request -> request.bucket(bucket).key(key)))
-                    .metadata()
-                    .getOrDefault(WRITER, "")
-                    .equals(writer);
+            var head =
+                    await("s3:GetObject", s3.headObject(it -> it.bucket(bucket).key(key)));
+            return writer.equals(head.metadata().get(WRITER));
         }
 
         @Override
@@ -382,7 +337,7 @@ public final class S3Store implements SnapshotStore {
             if (id.isPresent()) {
                 String upload = id.get();
                 id = Optional.empty();
-                sending.ifPresent(call -> call.cancel(true));
+                sending.cancel(true);
                 abort(key, upload);
             }
         }

@@ -2,7 +2,6 @@ package io.etcdaws.snapshot;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.membership.SnapshotId;
@@ -52,14 +51,7 @@ public record Snapshot(
         json.addProperty("size", size);
         json.addProperty("sha256", sha256);
         json.addProperty("etcdVersion", etcdVersion);
-        JsonArray list = new JsonArray();
-        for (SnapshotMember member : members) {
-            JsonObject each = new JsonObject();
-            each.addProperty("name", member.name());
-            each.addProperty("peerUrl", member.peerUrl());
-            list.add(each);
-        }
-        json.add("members", list);
+        json.add("members", GSON.toJsonTree(members));
         return GSON.toJson(json) + "\n";
     }
 

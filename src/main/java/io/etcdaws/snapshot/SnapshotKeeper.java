@@ -66,13 +66,13 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     private Optional<SnapshotStore> store = Optional.empty();
     private Optional<SnapshotId> newest = Optional.empty();
     private Optional<String> problem = Optional.empty();
-    private Optional<String> undeleted = Optional.empty();
+    private Optional<String> pruneFailure = Optional.empty();
     private Optional<String> failedDrill = Optional.empty();
-    private Optional<Condition> told = Optional.empty();
+    private Optional<Condition> loggedCondition = Optional.empty();
     /** How far the store's clock is ahead of this node's. Its time counts, so that all nodes agree when a snapshot is due. */
     private Duration ahead = Duration.ZERO;
 
-    private Instant nextLook = Instant.MIN;
+    private Instant nextAttempt = Instant.MIN;
     private Instant nextDrill = Instant.MIN;
 
     private SnapshotKeeper(ActorContext<Command> context, Parts parts) {
@@ -104,7 +104,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
 
     private Behavior<Command> onObserved(Observed message) {
         Instant here = parts.clock().instant();
-        if (exists(now()) || here.isBefore(nextLook)) {
+        if (isUpToDate(now()) || here.isBefore(nextAttempt)) {
             return this;
         }
         Observation seen = message.observation();
@@ -113,14 +113,14 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         if (cluster.isEmpty() || !turn.hasCome(now(), parts.interval())) {
             return this;
         }
-        nextLook = here.plus(parts.interval().dividedBy(10));
+        nextAttempt = here.plus(parts.interval().dividedBy(10));
         try {
             SnapshotStore open = store.orElseGet(() -> parts.store().apply(seen));
             store = Optional.of(open);
-            keep(Snapshots.of(open, seen.group().name()), cluster.get(), turn, seen);
+            saveIfDue(Snapshots.of(open, seen.group().name()), cluster.get(), turn, seen);
             problem = Optional.empty();
         } catch (IOException | RuntimeException e) {
-            tell(e);
+            logFailure(e);
         }
         report(Backups.after(now(), parts.interval(), parts.location(), newest, problem, failedDrill));
         return this;
@@ -132,24 +132,25 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
 
     private void report(Backups backups) {
         backups.condition()
-                .filter(condition -> !Optional.of(condition).equals(told))
+                .filter(condition -> !Optional.of(condition).equals(loggedCondition))
                 .ifPresent(condition -> log.warn("{}; {}", condition.message(), condition.wayOut()));
-        told = backups.condition();
+        loggedCondition = backups.condition();
         parts.backups().accept(backups);
     }
 
     /** Whether the snapshot that was due last exists, as far as this node knows. */
-    private boolean exists(Instant now) {
+    private boolean isUpToDate(Instant now) {
         Instant due = SnapshotTurn.lastDue(now, parts.interval());
         return newest.filter(snapshot -> !snapshot.at().isBefore(due)).isPresent();
     }
 
-    private void keep(Snapshots snapshots, ClusterId cluster, SnapshotTurn turn, Observation seen) throws IOException {
+    private void saveIfDue(Snapshots snapshots, ClusterId cluster, SnapshotTurn turn, Observation seen)
+            throws IOException {
         ahead = Duration.between(parts.clock().instant(), snapshots.now());
         Instant now = now();
         newest = snapshots.newest(cluster, now);
         failedDrill = snapshots.failedDrill();
-        if (exists(now) || !turn.hasCome(now, parts.interval()) || !turn.eligible()) {
+        if (isUpToDate(now) || !turn.hasCome(now, parts.interval()) || !turn.eligible()) {
             return;
         }
         Optional<Snapshot> saved = save(snapshots, seen, now);
@@ -168,10 +169,10 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         } catch (IOException e) {
             reason = Optional.of(String.valueOf(e.getMessage()));
         }
-        if (!reason.equals(undeleted)) {
+        if (!reason.equals(pruneFailure)) {
             reason.ifPresent(log::warn);
         }
-        undeleted = reason;
+        pruneFailure = reason;
     }
 
     private Optional<Snapshot> save(Snapshots snapshots, Observation seen, Instant now) throws IOException {
@@ -205,8 +206,8 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         failedDrill = snapshots.failedDrill();
     }
 
-    /** Each new reason once. */
-    private void tell(Exception failure) {
+    /** Logs each new reason once. */
+    private void logFailure(Exception failure) {
         Optional<String> reason = Optional.of(
                 failure instanceof IOException || failure instanceof EtcdException
                         ? String.valueOf(failure.getMessage())

@@ -49,5 +49,13 @@ public interface SnapshotStore extends AutoCloseable {
          * @return whether it did; false if another file of that name exists, which stays as it is
          */
         public abstract boolean commit() throws IOException;
+
+        @Override
+        public final void write(int oneByte) throws IOException {
+            write(new byte[] {(byte) oneByte}, 0, 1);
+        }
+
+        @Override
+        public abstract void write(byte[] bytes, int from, int length) throws IOException;
     }
 }

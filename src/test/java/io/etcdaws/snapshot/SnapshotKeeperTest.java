@@ -14,11 +14,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +48,7 @@ class SnapshotKeeperTest {
 
     @BeforeEach
     void start() {
-        SnapshotStore store = new RetainingStore(new DirectoryStore(directory));
+        SnapshotStore store = new RetainingStore();
         snapshots = Snapshots.of(store, "etcd");
         keeper = BehaviorTestKit.create(SnapshotKeeper.create(new SnapshotKeeper.Parts(
                 store.toString(),
@@ -63,10 +62,7 @@ class SnapshotKeeperTest {
 
     @Test
     void savesOneSnapshotInEachInterval() throws IOException {
-        for (int minute = 0; minute < 90; minute++) {
-            round();
-            now = now.plus(Duration.ofMinutes(1));
-        }
+        rounds(90, Duration.ofMinutes(1));
 
         assertEquals(
                 List.of(
@@ -125,10 +121,7 @@ class SnapshotKeeperTest {
 
     @Test
     void triesARestoreOnceAWeek() throws IOException {
-        for (int hour = 0; hour < 15 * 24; hour += 12) {
-            round();
-            now = now.plus(Duration.ofHours(12));
-        }
+        rounds(30, Duration.ofHours(12));
 
         assertEquals(List.of("c1/2026-01-01T120000Z", "c1/2026-01-08T120000Z", "c1/2026-01-15T120000Z"), drilled);
     }
@@ -136,10 +129,7 @@ class SnapshotKeeperTest {
     @Test
     void backupsAreGoodAlsoIfTheStoreRefusesToDelete() throws IOException {
         canDelete = false;
-        for (int day = 0; day < 15; day++) {
-            round();
-            now = now.plus(Duration.ofDays(1));
-        }
+        rounds(15, Duration.ofDays(1));
 
         assertEquals(15, snapshots.list().size());
         assertEquals(3, drilled.size());
@@ -171,6 +161,13 @@ class SnapshotKeeperTest {
         return "it is good";
     }
 
+    private void rounds(int count, Duration pause) {
+        for (int i = 0; i < count; i++) {
+            round();
+            now = now.plus(pause);
+        }
+    }
+
     private void round() {
         keeper.run(new SnapshotKeeper.Observed(observation()));
     }
@@ -184,13 +181,9 @@ class SnapshotKeeperTest {
     }
 
     private static MemberSnapshot member() {
-        try {
-            byte[] hashOfNothing = MessageDigest.getInstance("SHA-256").digest();
-            return new MemberSnapshot(
-                    Samples.CLUSTER, List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(hashOfNothing));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        // The SHA-256 of an empty database.
+        byte[] hash = HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
+        return new MemberSnapshot(Samples.CLUSTER, List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(hash));
     }
 
     private Observation observation() {
@@ -204,11 +197,7 @@ class SnapshotKeeperTest {
 
     /** A store that can be set to refuse deletions. */
     private final class RetainingStore implements SnapshotStore {
-        private final SnapshotStore files;
-
-        RetainingStore(SnapshotStore files) {
-            this.files = files;
-        }
+        private final SnapshotStore files = new DirectoryStore(directory);
 
         @Override
         public List<String> list(String prefix) throws IOException {

@@ -8,24 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,9 +44,15 @@ class SnapshotsTest {
         new Random(1).nextBytes(CONTENT);
     }
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    Path directory;
+    private final Path directory;
+    private final DirectoryStore store;
+    private final Snapshots snapshots;
+
+    SnapshotsTest(@TempDir Path directory) {
+        this.directory = directory;
+        this.store = new DirectoryStore(directory);
+        this.snapshots = Snapshots.of(store, "group");
+    }
 
     @Test
     void readsTheNameItWrites() {
@@ -77,24 +80,22 @@ class SnapshotsTest {
 
     @Test
     void showsAFileOnlyAfterItIsComplete() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory.resolve("new"));
+        DirectoryStore fresh = new DirectoryStore(directory.resolve("new"));
 
-        try (SnapshotStore.Upload upload = store.create("g/a")) {
+        try (SnapshotStore.Upload upload = fresh.create("g/a")) {
             upload.write("half".getBytes(UTF_8));
-            assertEquals(List.of(), store.list("g/"));
+            assertEquals(List.of(), fresh.list("g/"));
         }
-        assertEquals(List.of(), store.list("g/"));
-        assertThrows(NoSuchFileException.class, () -> store.open("g/a"));
-        write(store, "g/a", "whole");
+        assertEquals(List.of(), fresh.list("g/"));
+        assertThrows(NoSuchFileException.class, () -> fresh.open("g/a"));
+        write(fresh, "g/a", "whole");
 
-        assertEquals(List.of("g/a"), store.list("g/"));
-        assertEquals("whole", read(store, "g/a"));
+        assertEquals(List.of("g/a"), fresh.list("g/"));
+        assertEquals("whole", read(fresh, "g/a"));
     }
 
     @Test
     void neverReplacesAFile() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory);
-
         assertTrue(write(store, "g/a", "first"));
         assertFalse(write(store, "g/a", "second"));
 
@@ -103,7 +104,6 @@ class SnapshotsTest {
 
     @Test
     void deletesOnlyThisFile() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory);
         write(store, "g/a", "1");
         write(store, "g/b", "2");
 
@@ -115,26 +115,22 @@ class SnapshotsTest {
 
     @Test
     void savesWhatAMemberStreams() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory), "group/1");
+        Snapshots nested = Snapshots.of(store, "group/1");
 
-        Snapshot saved =
-                snapshots.save(member(streamed(CONTENT)), ID.at(), ID.at()).orElseThrow();
+        Snapshot saved = save(nested, CONTENT, 0);
 
-        assertEquals(List.of(ID), snapshots.list());
-        assertEquals(Optional.of(saved), snapshots.find(ID));
+        assertEquals(List.of(ID), nested.list());
+        assertEquals(Optional.of(saved), nested.find(ID));
         assertEquals(CONTENT.length, saved.size());
-        try (InputStream data = snapshots.open(saved)) {
+        try (InputStream data = nested.open(saved)) {
             assertArrayEquals(streamed(CONTENT), data.readAllBytes());
         }
-        assertEquals(
-                List.of(), Snapshots.of(new DirectoryStore(directory), "group").list());
+        assertEquals(List.of(), Snapshots.of(store, "group").list());
     }
 
     @Test
     void keepsTheFirstOfTwoSnapshotsWithOneName() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory), "group");
-        Snapshot first =
-                snapshots.save(member(streamed(CONTENT)), ID.at(), ID.at()).orElseThrow();
+        Snapshot first = save(snapshots, CONTENT, 0);
 
         assertEquals(Optional.empty(), snapshots.save(member(streamed(new byte[7])), ID.at(), Instant.MAX));
 
@@ -143,11 +139,10 @@ class SnapshotsTest {
 
     @Test
     void leavesNothingBehindIfTheStreamIsDamagedOrBreaks() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory);
         byte[] flipped = streamed(CONTENT);
         flipped[4711] ^= 1;
         for (byte[] data : List.of(flipped, Arrays.copyOf(streamed(CONTENT), 5000), new byte[0])) {
-            assertThrows(IOException.class, () -> Snapshots.of(store, "group").save(member(data), ID.at(), ID.at()));
+            assertThrows(IOException.class, () -> snapshots.save(member(data), ID.at(), ID.at()));
         }
         Path file = directory.resolve("some.db");
         assertThrows(IOException.class, () -> Snapshots.saveFile(member(flipped), file));
@@ -168,40 +163,29 @@ class SnapshotsTest {
 
     @Test
     void readingADamagedSnapshotFails() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory), "group");
-        Snapshot saved =
-                snapshots.save(member(streamed(CONTENT)), ID.at(), ID.at()).orElseThrow();
+        Snapshot saved = save(snapshots, CONTENT, 0);
         Path file = directory.resolve("group").resolve(ID + ".db.gz");
         byte[] damaged = Files.readAllBytes(file);
         damaged[damaged.length / 2] ^= 1;
         Files.write(file, damaged);
 
-        try (InputStream data = snapshots.open(saved)) {
-            assertThrows(IOException.class, data::readAllBytes);
-        }
+        assertUnreadable(saved);
     }
 
     @Test
     void readingTheFileOfAnotherSnapshotFails() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory), "group");
-        Instant later = ID.at().plusSeconds(60);
-        Snapshot saved =
-                snapshots.save(member(streamed(CONTENT)), ID.at(), ID.at()).orElseThrow();
-        Snapshot other =
-                snapshots.save(member(streamed(new byte[7])), later, later).orElseThrow();
+        Snapshot saved = save(snapshots, CONTENT, 0);
+        Snapshot other = save(snapshots, new byte[7], 1);
         Path files = directory.resolve("group");
         Files.copy(files.resolve(other.id() + ".db.gz"), files.resolve(ID + ".db.gz"), REPLACE_EXISTING);
 
-        try (InputStream data = snapshots.open(saved)) {
-            assertThrows(IOException.class, data::readAllBytes);
-        }
+        assertUnreadable(saved);
         Files.copy(files.resolve(other.id() + ".json"), files.resolve(ID + ".json"), REPLACE_EXISTING);
         assertThrows(IOException.class, () -> snapshots.find(ID));
     }
 
     @Test
     void deletesWhatAKilledWriterHasLeft() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory);
         Path left = Files.createFile(directory.resolve(".unfinished-1"));
         Path written = Files.createFile(directory.resolve(".unfinished-2"));
         Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofHours(25))));
@@ -229,11 +213,9 @@ class SnapshotsTest {
 
     @Test
     void deletesOnlyWhatHasExpiredAndOnlyOfItsGroup() throws IOException {
-        DirectoryStore store = new DirectoryStore(directory);
         for (String group : List.of("group", "group-2")) {
             for (int day = 0; day < 4; day++) {
-                Instant at = ID.at().minus(Duration.ofDays(100L * day));
-                Snapshots.of(store, group).save(member(streamed(CONTENT)), at, at);
+                save(Snapshots.of(store, group), CONTENT, 100 * day);
             }
         }
         write(store, "group/notes.json", "not a snapshot");
@@ -243,25 +225,20 @@ class SnapshotsTest {
         write(store, "group/" + unfinished + ".db.gz", "its node may be about to write the description");
 
         List<SnapshotId> deleted = new ArrayList<>();
-        Snapshots.of(store, "group").prune(ID.at(), deleted::add);
+        snapshots.prune(ID.at(), deleted::add);
 
         assertEquals(List.of(abandoned, new SnapshotId(ID.cluster(), ID.at().minus(Duration.ofDays(300)))), deleted);
         assertTrue(store.list("").contains("group/" + unfinished + ".db.gz"));
-        assertEquals(3, Snapshots.of(store, "group").list().size());
+        assertEquals(3, snapshots.list().size());
         assertEquals(4, Snapshots.of(store, "group-2").list().size());
         assertTrue(store.list("").contains("group/notes.json"));
     }
 
     @Test
     void deletesTheOthersIfOneCannotBeDeleted() throws IOException {
-        Snapshots snapshots = Snapshots.of(new DirectoryStore(directory), "group");
         List<SnapshotId> saved = new ArrayList<>();
         for (int day = 0; day < 5; day++) {
-            Instant at = ID.at().minus(Duration.ofDays(100L * day));
-            saved.add(snapshots
-                    .save(member(streamed(CONTENT)), at, at)
-                    .orElseThrow()
-                    .id());
+            saved.add(save(snapshots, CONTENT, 100 * day).id());
         }
         Path locked = directory.resolve("group").resolve(saved.get(3) + ".db.gz");
         Files.delete(locked);
@@ -273,22 +250,28 @@ class SnapshotsTest {
         assertEquals(List.of(saved.get(4)), deleted);
     }
 
+    private static Snapshot save(Snapshots in, byte[] content, int daysAgo) throws IOException {
+        Instant at = ID.at().minus(Duration.ofDays(daysAgo));
+        return in.save(member(streamed(content)), at, at).orElseThrow();
+    }
+
+    private void assertUnreadable(Snapshot snapshot) throws IOException {
+        try (InputStream data = snapshots.open(snapshot)) {
+            assertThrows(IOException.class, data::readAllBytes);
+        }
+    }
+
     private static MemberSnapshot member(byte[] data) {
-        Member member =
-                new Member(new MemberId(1), "i-1", List.of(PeerUrl.parse("http://10.0.0.1:2380")), List.of(), false);
-        return new MemberSnapshot(ID.cluster(), List.of(member), "3.5.16", 42, new ByteArrayInputStream(data));
+        return new MemberSnapshot(ID.cluster(), List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(data));
     }
 
     /** Appends the hash to the content, as etcd does in a snapshot stream. */
     private static byte[] streamed(byte[] content) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
-            byte[] all = Arrays.copyOf(content, content.length + hash.length);
-            System.arraycopy(hash, 0, all, content.length, hash.length);
-            return all;
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        byte[] hash = CheckedSnapshot.sha256Digest().digest(content);
+        return ByteBuffer.allocate(content.length + hash.length)
+                .put(content)
+                .put(hash)
+                .array();
     }
 
     private static boolean write(SnapshotStore store, String name, String content) throws IOException {
