@@ -10,12 +10,12 @@ import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Transition;
+import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -179,7 +179,7 @@ final class AwsModel {
         if (!machine.inGroup || isLeaving(machine)) {
             return;
         }
-        if (world.plan.hooks() && machine.runs()) {
+        if (world.plan.has(Option.HOOKS) && machine.runs()) {
             machine.notice = Optional.of(new Notice(Notice.Kind.TERMINATING, "target lifecycle state is Terminated"));
             wait(machine, "Terminating:Wait");
         } else {
@@ -292,13 +292,13 @@ final class AwsModel {
 
     void launch() {
         launched++;
-        Address address = world.plan.addressesReused() && !freed.isEmpty() ? freed.remove() : newAddress();
-        InstanceId id = new InstanceId(String.format(Locale.ROOT, "i-%08x", launched));
-        SimulatedInstance machine = new SimulatedInstance(id, address, "eu-central-1" + "abc".charAt(launched % 3));
+        Address address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
+        SimulatedInstance machine =
+                new SimulatedInstance(launched, address, "eu-central-1" + "abc".charAt(launched % 3));
         // No two machines agree on the time.
         machine.wallAhead = world.random.nextLong(7_200_000) - 3_600_000;
         machine.inGroup = true;
-        machines.put(id, machine);
+        machines.put(machine.id, machine);
         changed();
         world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
     }
@@ -312,7 +312,7 @@ final class AwsModel {
             return;
         }
         machine.state = InstanceState.RUNNING;
-        if (world.plan.hooks()) {
+        if (world.plan.has(Option.HOOKS)) {
             wait(machine, "Pending:Wait");
         } else {
             move(machine, "InService");

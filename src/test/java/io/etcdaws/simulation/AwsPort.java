@@ -14,6 +14,7 @@ import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Transition;
+import io.etcdaws.simulation.Plan.Option;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +69,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
     }
 
     private Group told() {
-        return world.weather.tell(world.aws.group(world.weather.awsAge()));
+        return world.calls.report(world.aws.group(world.calls.awsAge()));
     }
 
     @Override
@@ -109,8 +110,8 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
 
     /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */
     private Instance describe(SimulatedInstance machine) {
-        boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.forgetful();
-        boolean missed = world.weather.awsLag > 0 && world.random.nextInt(100) < 5;
+        boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.has(Option.EC2_FORGETS);
+        boolean missed = world.calls.awsLag > 0 && world.random.nextInt(100) < 5;
         return forgotten || missed ? unknown(machine.id) : AwsModel.instance(machine, Optional.empty());
     }
 
@@ -150,9 +151,9 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
         if (!program.calls()) {
             return answer;
         }
-        long there = overNetwork ? world.weather.awsWay() : 2;
-        long back = overNetwork ? world.weather.awsWay() : 2;
-        boolean fails = overNetwork && world.weather.awsFails();
+        long there = overNetwork ? world.calls.awsLatency() : 2;
+        long back = overNetwork ? world.calls.awsLatency() : 2;
+        boolean fails = overNetwork && world.calls.awsFails();
         world.time.after(there, () -> {
             try {
                 T value = question.get();

@@ -1,41 +1,80 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.membership.Address;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.PeerUrl;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * A real or modelled etcd for the calibration stories. Nodes are numbered from 1. Both implementations return the same
  * short answers.
  */
-interface CalibratedEtcd extends AutoCloseable {
-    /** Starts a node. Returns {@code serves}, {@code forms} if it waits for others, or {@code ends} if it exits. */
-    String start(int node, String state, List<Integer> list);
+abstract class CalibratedEtcd implements AutoCloseable {
+    /** How long a process may take to serve or to exit, in milliseconds. */
+    static final long PATIENCE = 6_500;
 
-    void kill(int node);
+    private final int story;
+
+    CalibratedEtcd(int story) {
+        this.story = story;
+    }
+
+    /** Starts a node. Returns {@code serves}, {@code forms} if it waits for others, or {@code ends} if it exits. */
+    abstract String start(int node, String state, List<Integer> list);
+
+    abstract void kill(int node);
 
     /** Deletes a stopped node's data. */
-    void wipe(int node);
+    abstract void wipe(int node);
 
-    /** Adds a node through another: {@code done}, or a part of the refusal. */
-    String add(int via, int node, boolean learner);
+    /** Changes the members through a node. Returns {@code done}, {@code hangs}, or etcd's refusal. */
+    abstract String add(int via, int node, boolean learner);
 
-    String remove(int via, int node);
+    abstract String remove(int via, int node);
 
-    String promote(int via, int node);
+    abstract String promote(int via, int node);
 
     /** Writes a key: {@code done} or {@code fails}. */
-    String write(int via);
+    abstract String write(int via);
 
-    String cluster(int via);
+    abstract String cluster(int via);
 
-    /** How many members are listed, and how many of them have no vote. */
-    String members(int via);
+    abstract List<Member> members(int via);
 
-    /** Whether a node's process runs: {@code runs} or {@code ended}. */
-    String process(int node);
+    /** Waits for a node's process to exit. Returns {@code runs} or {@code ended}. */
+    abstract String awaitExit(int node);
 
-    /** Waits until etcd considers its members connected. */
-    void rest();
+    /** Waits until node 1 considers the other members connected. */
+    abstract void awaitConnected();
 
     @Override
-    default void close() {}
+    public void close() {}
+
+    Member member(int via, int node) {
+        return members(via).stream()
+                .filter(it -> it.isAt(address(node)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    String countMembers(int via) {
+        List<Member> members = members(via);
+        return members.size() + " members, "
+                + members.stream().filter(Member::learner).count() + " learners";
+    }
+
+    /** Each story has its own addresses. */
+    Address address(int node) {
+        return Address.parse(
+                "127.%s.%s.%s".formatted(System.getProperty("lab.network", "100"), 230 + story, 10 + node));
+    }
+
+    PeerUrl peer(int node) {
+        return PeerUrl.of("http", address(node), 2380);
+    }
+
+    String initialCluster(List<Integer> nodes) {
+        return nodes.stream().map(node -> "n" + node + "=" + peer(node)).collect(Collectors.joining(","));
+    }
 }

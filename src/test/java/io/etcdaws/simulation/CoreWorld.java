@@ -38,7 +38,7 @@ record CoreWorld(List<CoreNode> nodes, Map<ClusterId, Cluster> clusters, Optiona
             .mapToObj(number -> Address.parse("10.0.0." + number))
             .toList();
 
-    /** The lifecycle stage of an instance. */
+    /** The lifecycle state of an instance. */
     enum Life {
         SPARE,
         IN_GROUP,

@@ -2,35 +2,34 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Decider;
 import io.etcdaws.membership.Decision;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.Round;
-import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the rules, decisions and guards that schedules have exercised. */
+/** Counts the rules, decisions and guards that schedules have exercised. All workers share it. */
 final class Coverage {
-    final Map<Rule, Long> rules = new EnumMap<>(Rule.class);
-    final Map<String, Long> decisions = new TreeMap<>();
+    private final Map<Rule, Long> rules = new ConcurrentHashMap<>();
+    private final Map<String, Long> decisions = new ConcurrentHashMap<>();
 
     /** How often each guard fired. */
-    final Map<Guard, Long> fired = new EnumMap<>(Guard.class);
+    private final Map<Guard, Long> fired = new ConcurrentHashMap<>();
 
     /** How often each guard changed the outcome. */
-    final Map<Guard, Long> prevented = new EnumMap<>(Guard.class);
+    private final Map<Guard, Long> prevented = new ConcurrentHashMap<>();
 
-    long schedules;
-    long rounds;
+    final LongAdder schedules = new LongAdder();
+    final LongAdder rounds = new LongAdder();
 
-    /**
-     * Counts a round.
-     *
-     * @param guards the guards that fired in the round
-     */
+    /** Counts a round, and the guards that fired in it. */
     void round(Round round, Policy policy, Set<Guard> guards) {
-        rounds++;
+        rounds.increment();
         guards.forEach(guard -> {
             fired.merge(guard, 1L, Long::sum);
             if (hasPrevented(guard, round, policy)) {
@@ -47,15 +46,10 @@ final class Coverage {
         if (round.observation().isEmpty() || round.decision().isEmpty()) {
             return false;
         }
-        Guard.switchOff(Set.of(guard));
-        try {
-            Decision without = Decider.decide(round.observation().get(), policy);
-            return (without instanceof Decision.ChangeMembership || without instanceof Decision.WritePeersFile)
-                    && !round.decision().get().getClass().equals(without.getClass());
-        } finally {
-            Guard.switchOff(Set.of());
-            Guard.fired();
-        }
+        Observation seen = round.observation().get();
+        Decision without = Guard.without(Set.of(guard), () -> Decider.decide(seen, policy));
+        return (without instanceof Decision.ChangeMembership || without instanceof Decision.WritePeersFile)
+                && !round.decision().get().getClass().equals(without.getClass());
     }
 
     private static String name(Decision decision) {
@@ -64,12 +58,16 @@ final class Coverage {
                 : decision.getClass().getSimpleName();
     }
 
-    void add(Coverage other) {
-        schedules += other.schedules;
-        rounds += other.rounds;
-        other.rules.forEach((rule, times) -> rules.merge(rule, times, Long::sum));
-        other.fired.forEach((guard, times) -> fired.merge(guard, times, Long::sum));
-        other.prevented.forEach((guard, times) -> prevented.merge(guard, times, Long::sum));
-        other.decisions.forEach((decision, times) -> decisions.merge(decision, times, Long::sum));
+    void print() {
+        System.out.println("rules that decided:");
+        for (Rule rule : EnumSet.complementOf(EnumSet.of(Rule.FOLLOW_MEMBERS, Rule.IDENTIFY_NODE))) {
+            System.out.printf("  %-24s %9s%n", rule, rules.getOrDefault(rule, 0L));
+        }
+        System.out.println("decisions: " + new TreeMap<>(decisions));
+        System.out.println("how often each guard fired, and how often that changed the decision:");
+        for (Guard guard : Guard.values()) {
+            System.out.printf(
+                    "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
+        }
     }
 }

@@ -34,7 +34,7 @@ final class EtcdApi {
     private final EtcdModel etcd;
     private int locks;
     private boolean full;
-    private long fullAt = Long.MIN_VALUE / 2;
+    private long fullAt = VirtualTime.NEVER;
 
     EtcdApi(EtcdModel etcd) {
         this.etcd = etcd;
@@ -97,7 +97,7 @@ final class EtcdApi {
         if (!process.voter()) {
             return refuse(Kind.LEARNER, "rpc not supported for learner");
         }
-        Optional<EtcdException> refusal = new Checks(etcd, process).refusal(change);
+        Optional<EtcdException> refusal = new ReconfigCheck(etcd, process).refusal(change);
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }

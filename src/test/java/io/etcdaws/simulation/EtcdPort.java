@@ -1,6 +1,9 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.etcd.EtcdClient;
+import io.etcdaws.etcd.EtcdClient.Lock;
+import io.etcdaws.etcd.EtcdClient.LockAttempt;
+import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.Address;
@@ -40,9 +43,9 @@ final class EtcdPort implements EtcdClient {
             program.changes();
         }
         long patience = deadline.toMillis() - 100;
-        long there = world.weather.way();
-        long back = world.weather.way();
-        if (world.weather.loses() || there + back >= patience) {
+        long there = world.calls.etcdLatency();
+        long back = world.calls.etcdLatency();
+        if (world.calls.losesMessage() || there + back >= patience) {
             program.missed();
             world.time.after(patience, () -> complete(answer, SILENT));
         } else {
@@ -137,8 +140,8 @@ final class EtcdPort implements EtcdClient {
         }
         Address to = world.resolve(via.address());
         world.time.after(Program.CHANGE_TIMEOUT.toMillis(), () -> fail(answer, Kind.TIMED_OUT, "no answer in time"));
-        if (!world.weather.loses()) {
-            world.time.after(world.weather.way(), () -> arrive(to, question, answer));
+        if (!world.calls.losesMessage()) {
+            world.time.after(world.calls.etcdLatency(), () -> arrive(to, question, answer));
         }
         // The program may also crash directly after sending.
         program.calls();
@@ -156,8 +159,8 @@ final class EtcdPort implements EtcdClient {
         } else if (there.frozen) {
             world.whenThawed(there, () -> arrive(to, question, answer));
         } else {
-            long back = world.weather.way();
-            boolean lost = world.weather.loses();
+            long back = world.calls.etcdLatency();
+            boolean lost = world.calls.losesMessage();
             CompletionStage<T> asked = question.apply(there);
             asked.whenComplete((value, failure) -> {
                 if (!lost && reachable(to)) {

@@ -2,7 +2,6 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterMark;
-import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MembershipChange;
@@ -12,7 +11,6 @@ import io.etcdaws.simulation.Launcher.PeersFileText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -99,7 +97,7 @@ final class Faults {
             case DETACH -> aws.detach(machine);
             case ISOLATE, CUT_ONE_WAY -> cut(step, machine);
             case LOSE_MESSAGES, SLOW_MESSAGES, AWS_FAILS, AWS_ANSWERS_IN_PART, AWS_LAGS, AWS_MIXES_ADDRESSES ->
-                worsenWeather(step);
+                disturbCalls(step);
             case FULL_DISK -> {
                 machine.fileUnwritable = true;
                 world.time.after(millis, () -> machine.fileUnwritable = false);
@@ -175,7 +173,7 @@ final class Faults {
         Optional<ClusterMark> mark = world.aws.mark.filter(it -> !it.forming());
         List<SimulatedInstance> others =
                 machines.stream().filter(machine -> machine != survivor).toList();
-        if (mark.isEmpty() || others.isEmpty() || !world.plan.dataSeen() || !world.plan.decidesStarts()) {
+        if (mark.isEmpty() || others.isEmpty() || !world.plan.examinesData()) {
             return;
         }
         survivor.etcdDisabledUntil = Math.min(world.time.now() + millis, world.plan.quietAt());
@@ -237,17 +235,17 @@ final class Faults {
         });
     }
 
-    private void worsenWeather(Step step) {
-        Weather weather = world.weather;
+    private void disturbCalls(Step step) {
+        CallFaults calls = world.calls;
         switch (step.kind()) {
-            case LOSE_MESSAGES -> weather.lost = 5 + step.amount() / 2;
-            case SLOW_MESSAGES -> weather.slow = 10 + step.amount();
-            case AWS_FAILS -> weather.awsFailing = 20 + step.amount();
-            case AWS_ANSWERS_IN_PART -> weather.awsPartial = 20 + step.amount();
-            case AWS_MIXES_ADDRESSES -> weather.awsMixes = true;
-            default -> weather.awsLag = 500L * step.amount();
+            case LOSE_MESSAGES -> calls.lost = 5 + step.amount() / 2;
+            case SLOW_MESSAGES -> calls.slow = 10 + step.amount();
+            case AWS_FAILS -> calls.awsFailing = 20 + step.amount();
+            case AWS_ANSWERS_IN_PART -> calls.awsPartial = 20 + step.amount();
+            case AWS_MIXES_ADDRESSES -> calls.awsMixes = true;
+            default -> calls.awsLag = 500L * step.amount();
         }
-        world.time.after(step.amount() * 1000L, weather::clear);
+        world.time.after(step.amount() * 1000L, calls::clear);
     }
 
     private void startStray(Step step, SimulatedInstance machine) {
@@ -296,10 +294,8 @@ final class Faults {
             return;
         }
         int number = world.outsiders.size() + 1;
-        SimulatedInstance host = new SimulatedInstance(
-                new InstanceId(String.format(Locale.ROOT, "i-%08x", 0xee00 + number)),
-                Address.parse("192.168.0." + number),
-                "elsewhere");
+        SimulatedInstance host =
+                new SimulatedInstance(0xee00 + number, Address.parse("192.168.0." + number), "elsewhere");
         host.state = InstanceState.RUNNING;
         host.namedLikeAnInstance = step.kind() == Step.Kind.UNKNOWN_INSTANCE;
         world.outsiders.add(host);
@@ -335,7 +331,7 @@ final class Faults {
 
     /** Stops all faults. Their damage remains. */
     void stop() {
-        world.weather.clear();
+        world.calls.clear();
         world.network.heal();
         world.api.full(false);
         List.copyOf(stopped).forEach(this::start);

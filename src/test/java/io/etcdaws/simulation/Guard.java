@@ -2,72 +2,47 @@ package io.etcdaws.simulation;
 
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The methods of the program that can block a decision or a change. A guard fires when it blocks. {@link GuardedLoader}
  * instruments the methods, so that tests can switch a guard off and see which guards have fired.
  */
 public enum Guard {
-    STANDING(
-            "membership.GroupAdmission",
-            "ofSelf",
-            Permits.EMPTY,
-            "only an instance that its group expects becomes a member"),
-    REMOVED_DATA("membership.OldData", "removed", Permits.EMPTY, "a removed member's data is set aside"),
-    OWN_ETCD("membership.Joining", "ownEtcd", Permits.EMPTY, "nobody joins whose etcd runs as something else"),
-    OTHER_CLUSTER(
-            "membership.Joining",
-            "otherCluster",
-            Permits.EMPTY,
-            "nobody joins while members of another cluster are in the group"),
-    DEAD_FIRST("membership.Joining", "removeDeadMember", Permits.EMPTY, "the dead leave before another joins"),
-    ONE_JOINS("membership.Joining", "othersJoining", Permits.EMPTY, "one joins at a time"),
-    ONE_MORE_VOTER("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE, "quorum with one voter more"),
-    MARK("membership.Forming", "fence", Permits.EMPTY, "a marked group forms no cluster"),
-    UNDER_WAY("membership.Forming", "underWay", Permits.EMPTY, "a cluster that is forming is adopted"),
-    UNKNOWN_PEERS("membership.Forming", "waitForUnknownPeers", Permits.EMPTY, "every peer is known not to run"),
-    LEAVING(
-            "membership.Forming",
-            "waitForLeavingInstances",
-            Permits.EMPTY,
-            "no cluster forms while an instance is leaving"),
-    INCOMPLETE("membership.Forming", "waitForCompleteGroup", Permits.EMPTY, "the group is complete"),
-    UNCLEAR("membership.Forming", "waitForAddresses", Permits.EMPTY, "addresses are clear"),
-    UNSTABLE("membership.Forming", "waitForStableGroup", Permits.EMPTY, "the group has been the same for a while"),
-    DARK("membership.Removal", "dark", Permits.TRUE, "only a member that is dark is removed"),
-    CUT_OFF("membership.Removal", "mayBeCutOff", Permits.FALSE, "a machine that runs must refuse connections"),
-    OVER("membership.Removal", "timeToProve", Permits.AT_ONCE, "only a member whose instance is over is removed"),
-    QUORUM_LEFT("membership.Removal", "guardQuorum", Permits.EMPTY, "the healthy left are a quorum"),
-    FOREIGN("membership.Removal", "foreign", Permits.FALSE, "no foreign member is removed"),
-    COPIED("membership.Restart", "refuseCopiedData", Permits.EMPTY, "a copy of another node's data never starts"),
-    KEPT_VOTE(
-            "membership.Leaving",
-            "isReplaced",
-            Permits.TRUE,
-            "a healthy voter stays until the group has all its voters without it"),
-    NEEDED_DATA("membership.Leaving", "mayHoldData", Permits.FALSE, "data that may be needed is not let go"),
-    HEARTBEAT(
-            "reconcile.LifecycleHooks",
-            "isUnextendedFor",
-            Permits.FALSE,
-            "a terminate hook is extended while data is needed"),
-    BLAST_RADIUS("membership.GroupLoss", "decide", Permits.EMPTY, "nothing is done on an unconfirmed loss"),
-    PERIODIC_REMOVES(
-            "membership.PeriodicRules",
-            "removeDeadMember",
-            Permits.EMPTY,
-            "the dead are removed where nobody joins, too"),
-    IN_STEP("membership.ClusterView", "hasCaughtUp", Permits.TRUE, "only a learner in step gets its vote"),
-    QUORUM_WITH_LEARNER(
-            "membership.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE, "quorum with the learner's vote"),
-    QUORUM_AWAY("membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE, "quorum without the member that moved"),
-    TURN("membership.Turn", "isOwn", Permits.TRUE, "one node acts"),
-    LAST_LOOK("membership.QuorumCheck", "objection", Permits.EMPTY, "execution: the last look before a change"),
-    NOT_PAUSED("etcd.LockedChange", "tooOld", Permits.EMPTY, "execution: nothing is changed after a pause"),
-    ETCD_IN_STEP("simulation.Checks", "hasCaughtUp", Permits.TRUE, "etcd's own: only a learner in step gets its vote");
+    ONLY_EXPECTED_INSTANCE_JOINS("membership.GroupAdmission", "ofSelf", Permits.EMPTY),
+    REMOVED_DATA_IS_SET_ASIDE("membership.OldData", "removed", Permits.EMPTY),
+    NO_JOIN_WHILE_ETCD_RUNS("membership.Joining", "ownEtcd", Permits.EMPTY),
+    NO_JOIN_BESIDE_OTHER_CLUSTER("membership.Joining", "otherCluster", Permits.EMPTY),
+    JOINER_REMOVES_DEAD_MEMBER("membership.Joining", "removeDeadMember", Permits.EMPTY),
+    ONE_JOIN_AT_A_TIME("membership.Joining", "othersJoining", Permits.EMPTY),
+    QUORUM_AFTER_ADD("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE),
+    NO_FORMING_IN_MARKED_GROUP("membership.Forming", "fence", Permits.EMPTY),
+    FORMING_CLUSTER_IS_ADOPTED("membership.Forming", "underWay", Permits.EMPTY),
+    NO_FORMING_WITH_UNKNOWN_PEERS("membership.Forming", "waitForUnknownPeers", Permits.EMPTY),
+    NO_FORMING_WHILE_INSTANCE_LEAVES("membership.Forming", "waitForLeavingInstances", Permits.EMPTY),
+    GROUP_IS_COMPLETE("membership.Forming", "waitForCompleteGroup", Permits.EMPTY),
+    ADDRESSES_ARE_UNIQUE("membership.Forming", "waitForAddresses", Permits.EMPTY),
+    GROUP_IS_STABLE("membership.Forming", "waitForStableGroup", Permits.EMPTY),
+    ONLY_DARK_MEMBER_IS_REMOVED("membership.Removal", "dark", Permits.TRUE),
+    ISOLATED_MEMBER_STAYS("membership.Removal", "mayBeCutOff", Permits.FALSE),
+    MEMBER_OF_LIVE_INSTANCE_STAYS("membership.Removal", "timeToProve", Permits.AT_ONCE),
+    QUORUM_AFTER_REMOVAL("membership.Removal", "guardQuorum", Permits.EMPTY),
+    FOREIGN_MEMBER_STAYS("membership.Removal", "foreign", Permits.FALSE),
+    COPIED_DATA_NEVER_STARTS("membership.Restart", "refuseCopiedData", Permits.EMPTY),
+    VOTER_STAYS_UNTIL_REPLACED("membership.Leaving", "isReplaced", Permits.TRUE),
+    NEEDED_DATA_STAYS("membership.Leaving", "mayHoldData", Permits.FALSE),
+    TERMINATE_HOOK_IS_EXTENDED("reconcile.LifecycleHooks", "isUnextendedFor", Permits.FALSE),
+    GROUP_LOSS_IS_CONFIRMED("membership.GroupLoss", "decide", Permits.EMPTY),
+    PERIODIC_MODE_REMOVES_DEAD_MEMBER("membership.PeriodicRules", "removeDeadMember", Permits.EMPTY),
+    LEARNER_HAS_CAUGHT_UP("membership.ClusterView", "hasCaughtUp", Permits.TRUE),
+    QUORUM_AFTER_PROMOTION("membership.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE),
+    QUORUM_DURING_URL_CHANGE("membership.ClusterView", "keepsQuorumWhileAway", Permits.TRUE),
+    ONE_NODE_ACTS("membership.Turn", "isOwn", Permits.TRUE),
+    PROBE_BEFORE_CHANGE("membership.QuorumCheck", "objection", Permits.EMPTY),
+    NO_CHANGE_AFTER_PAUSE("etcd.LockedChange", "tooOld", Permits.EMPTY),
+    ETCD_CHECKS_LEARNER("simulation.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */
     enum Permits {
@@ -83,61 +58,57 @@ public enum Guard {
         private final Set<Guard> fired = EnumSet.noneOf(Guard.class);
     }
 
-    private static final List<Guard> ALL = List.of(values());
     private static final ThreadLocal<State> STATE = ThreadLocal.withInitial(State::new);
 
     final String owner;
     final String method;
     final Permits permits;
-    final String text;
 
-    Guard(String owner, String method, Permits permits, String text) {
+    Guard(String owner, String method, Permits permits) {
         this.owner = "io/etcdaws/" + owner.replace('.', '/');
         this.method = method;
         this.permits = permits;
-        this.text = text;
-    }
-
-    /** The number that identifies this guard in instrumented code. */
-    int number() {
-        return ALL.indexOf(this);
     }
 
     // Called by the methods that GuardedLoader instruments.
 
     /** Whether the guard is switched off, and so permits everything. */
-    public static boolean isOff(int guard) {
-        return STATE.get().off.contains(ALL.get(guard));
+    public boolean isOff() {
+        return STATE.get().off.contains(this);
     }
 
     /** The value that an {@code Optional} guard returns to permit an action. */
-    public static Optional<?> permission(int guard) {
-        return ALL.get(guard).permits == Permits.AT_ONCE ? Optional.of(Duration.ZERO) : Optional.empty();
+    public Optional<?> permission() {
+        return permits == Permits.AT_ONCE ? Optional.of(Duration.ZERO) : Optional.empty();
     }
 
     /** The value that a boolean guard returns to permit an action. */
-    public static boolean permits(int guard) {
-        return ALL.get(guard).permits == Permits.TRUE;
+    public boolean permits() {
+        return permits == Permits.TRUE;
     }
 
     /** Records whether an {@code Optional} guard fired. */
-    public static void answered(Optional<?> answer, int guard) {
-        if (answer.isPresent() == (ALL.get(guard).permits == Permits.EMPTY)) {
-            STATE.get().fired.add(ALL.get(guard));
+    public void answered(Optional<?> answer) {
+        if (answer.isPresent() == (permits == Permits.EMPTY)) {
+            STATE.get().fired.add(this);
         }
     }
 
     /** Records whether a boolean guard fired. */
-    public static void answered(boolean answer, int guard) {
-        if (answer != (ALL.get(guard).permits == Permits.TRUE)) {
-            STATE.get().fired.add(ALL.get(guard));
+    public void answered(boolean answer) {
+        if (answer != permits()) {
+            STATE.get().fired.add(this);
         }
     }
 
-    /** Switches these guards off in this thread, and all others on. */
-    static void switchOff(Set<Guard> guards) {
-        STATE.get().off.clear();
+    /** Runs an action with these guards switched off in this thread. */
+    static <T> T without(Set<Guard> guards, Supplier<T> action) {
         STATE.get().off.addAll(guards);
+        try {
+            return action.get();
+        } finally {
+            STATE.remove();
+        }
     }
 
     /**

@@ -57,14 +57,14 @@ final class GuardedLoader extends ClassLoader {
         }
         ClassReader reader = new ClassReader(original);
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-        reader.accept(new Asking(writer, guards), 0);
+        reader.accept(new GuardedClass(writer, guards), 0);
         return writer.toByteArray();
     }
 
-    private static final class Asking extends ClassVisitor {
+    private static final class GuardedClass extends ClassVisitor {
         private final List<Guard> guards;
 
-        private Asking(ClassVisitor next, List<Guard> guards) {
+        private GuardedClass(ClassVisitor next, List<Guard> guards) {
             super(Opcodes.ASM9, next);
             this.guards = guards;
         }
@@ -80,17 +80,17 @@ final class GuardedLoader extends ClassLoader {
             return guards.stream()
                     .filter(guard -> guard.method.equals(name))
                     .findFirst()
-                    .<MethodVisitor>map(
-                            guard -> new Prologue(method, guard, descriptor.substring(descriptor.indexOf(')') + 1)))
+                    .<MethodVisitor>map(guard ->
+                            new GuardedMethod(method, guard, descriptor.substring(descriptor.indexOf(')') + 1)))
                     .orElse(method);
         }
     }
 
-    private static final class Prologue extends MethodVisitor {
+    private static final class GuardedMethod extends MethodVisitor {
         private final Guard guard;
         private final String answer;
 
-        private Prologue(MethodVisitor next, Guard guard, String answer) {
+        private GuardedMethod(MethodVisitor next, Guard guard, String answer) {
             super(Opcodes.ASM9, next);
             this.guard = guard;
             this.answer = answer;
@@ -100,9 +100,11 @@ final class GuardedLoader extends ClassLoader {
         public void visitCode() {
             super.visitCode();
             Label on = new Label();
-            call("isOff", "(I)Z");
+            pushGuard();
+            call("isOff", "()Z");
             super.visitJumpInsn(Opcodes.IFEQ, on);
-            call(answer.equals("Z") ? "permits" : "permission", "(I)" + answer);
+            pushGuard();
+            call(answer.equals("Z") ? "permits" : "permission", "()" + answer);
             super.visitInsn(answer.equals("Z") ? Opcodes.IRETURN : Opcodes.ARETURN);
             super.visitLabel(on);
             super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
@@ -112,15 +114,19 @@ final class GuardedLoader extends ClassLoader {
         public void visitInsn(int opcode) {
             if (opcode == Opcodes.ARETURN || opcode == Opcodes.IRETURN) {
                 super.visitInsn(Opcodes.DUP);
-                call("answered", "(" + answer + "I)V");
+                pushGuard();
+                super.visitInsn(Opcodes.SWAP);
+                call("answered", "(" + answer + ")V");
             }
             super.visitInsn(opcode);
         }
 
-        /** Calls a method of {@link Guard} with this guard's number. */
+        private void pushGuard() {
+            super.visitFieldInsn(Opcodes.GETSTATIC, GUARD, guard.name(), "L" + GUARD + ";");
+        }
+
         private void call(String method, String descriptor) {
-            super.visitIntInsn(Opcodes.BIPUSH, guard.number());
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, GUARD, method, descriptor, false);
+            super.visitMethodInsn(Opcodes.INVOKEVIRTUAL, GUARD, method, descriptor, false);
         }
     }
 }

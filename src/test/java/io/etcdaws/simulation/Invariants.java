@@ -17,9 +17,9 @@ import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.membership.Rule;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,7 +110,7 @@ final class Invariants {
 
         @Override
         void wrote(Program program, String text) {
-            if (program.machine.data == null && !world.weather.awsIsHonest()) {
+            if (program.machine.data == null && !world.calls.awsIsAccurate()) {
                 long since = world.time.now() - program.policy().stableMargin().toMillis();
                 Map<InstanceId, Long> listed = listedAt.getOrDefault(program, Map.of());
                 world.aws.machines().stream()
@@ -142,7 +142,7 @@ final class Invariants {
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
             // A stale AWS answer may lack a new mark.
-            long known = world.weather.awsIsHonest() ? 0 : AwsModel.REMEMBERED + LOOK;
+            long known = world.calls.awsIsAccurate() ? 0 : AwsModel.REMEMBERED + LOOK;
             boolean marked = world.aws.everySince(
                     known,
                     group -> group.clusterMark()
@@ -335,7 +335,7 @@ final class Invariants {
         void changed(EtcdProcess leader, Entry entry, InFlight flight) {
             if (!(flight.change() instanceof Remove remove)
                     || remove.member().learner()
-                    || !world.weather.awsIsHonest()
+                    || !world.calls.awsIsAccurate()
                     || world.disturbedSince(flight.sentAt() - LOOK)) {
                 return;
             }
@@ -376,7 +376,7 @@ final class Invariants {
                     group -> group.find(flight.program().machine.id)
                             .filter(instance -> !instance.expected())
                             .isPresent());
-            if (leaves && flight.change() instanceof MembershipChange.Add && world.weather.awsIsHonest()) {
+            if (leaves && flight.change() instanceof MembershipChange.Add && world.calls.awsIsAccurate()) {
                 throw violated(flight + " was sent by an instance that leaves its group");
             }
         }
@@ -424,7 +424,7 @@ final class Invariants {
             long since = lookedSince(flight);
             // A node cannot ask a member whose address AWS gets wrong.
             if (!stray
-                    || world.weather.awsMixes
+                    || world.calls.awsMixes
                     || world.disturbedSince(since)
                     || flight.program().missedSince(since)) {
                 return;
@@ -469,7 +469,7 @@ final class Invariants {
 
         private boolean formed;
         private Set<PeerUrl> written = Set.of();
-        private long writtenAt = Long.MIN_VALUE / 2;
+        private long writtenAt = VirtualTime.NEVER;
 
         @Override
         void ready(EtcdProcess process) {
@@ -489,7 +489,7 @@ final class Invariants {
                 return;
             }
             Set<PeerUrl> list = Set.copyOf(file.get().all());
-            if (now - writtenAt < SAME_TIME && !list.equals(written) && world.weather.awsIsHonest()) {
+            if (now - writtenAt < SAME_TIME && !list.equals(written) && world.calls.awsIsAccurate()) {
                 throw violated(program + " wrote " + list + " while another wrote " + written);
             }
             written = list;
@@ -504,7 +504,7 @@ final class Invariants {
 
         @Override
         void round(Program program, Round round) {
-            if (round.observation().isEmpty() || world.plan.mode() != Mode.PERIODIC) {
+            if (round.observation().isEmpty() || world.plan.has(Option.ONE_SHOT)) {
                 return;
             }
             Set<InstanceId> seen = round.observation().get().group().expected().stream()
@@ -575,7 +575,7 @@ final class Invariants {
                     .map(ChangeMembership.class::cast)
                     .filter(made -> OF_THE_LEADER.contains(made.reason().rule()));
             EtcdProcess own = program.machine.etcd;
-            if (change.isEmpty() || own == null || world.plan.mode() != Mode.PERIODIC) {
+            if (change.isEmpty() || own == null || world.plan.has(Option.ONE_SHOT)) {
                 return;
             }
             Optional<MemberId> leader = change.get().basis().leader();
@@ -587,14 +587,14 @@ final class Invariants {
                     .map(process -> process.machine)
                     .toList();
             // The instance of a member with a DNS name is only known while it serves at the instance's address.
-            boolean known = !world.plan.named()
+            boolean known = !world.plan.has(Option.DNS_NAMES)
                     || nodes.stream()
                             .allMatch(node ->
                                     round.observation().orElseThrow().peers().get(node.address) instanceof Serving);
             boolean wanted = known
                     && !nodes.isEmpty()
                     && nodes.stream().allMatch(node -> world.expectedSince(node.id, AwsModel.REMEMBERED));
-            if (!leads && !program.missedSince(program.roundBegan) && young && wanted && world.weather.awsIsHonest()) {
+            if (!leads && !program.missedSince(program.roundBegan) && young && wanted && world.calls.awsIsAccurate()) {
                 throw violated(program + " acted in the place of the leader's node: "
                         + change.get().change());
             }
@@ -632,7 +632,7 @@ final class Invariants {
 
     /** etcd would accept every peers file at the moment it is written. */
     final class FilesAreAccepted extends Invariant {
-        private long changedAt = Long.MIN_VALUE / 2;
+        private long changedAt = VirtualTime.NEVER;
 
         @Override
         void committed(EtcdProcess leader, Entry entry) {
@@ -668,7 +668,7 @@ final class Invariants {
                     .judge(program.machine, file.get())
                     .refusal()
                     // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
-                    .filter(why -> !world.weather.awsMixes || why.equals(Launcher.DUPLICATE))
+                    .filter(why -> !world.calls.awsMixes || why.equals(Launcher.DUPLICATE))
                     .ifPresent(why -> {
                         throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
                     });
@@ -697,7 +697,7 @@ final class Invariants {
         @Override
         void launches(SimulatedInstance machine) {
             // The program only detects a copy if it can read the data directory and decides before each start.
-            boolean looked = world.plan.dataSeen() && world.plan.decidesStarts();
+            boolean looked = world.plan.examinesData();
             if (looked && (machine.holdsCopy() || originalServes(machine))) {
                 throw violated("etcd starts on " + machine + " with data that was copied from another node");
             }
@@ -719,8 +719,8 @@ final class Invariants {
             }
             Program decider = Objects.requireNonNull(machine.decider);
             return machine.inGroup
-                    && world.weather.awsIsHonest()
-                    && !world.weather.awsFailedSince(decider.startedAt)
+                    && world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(decider.startedAt)
                     && !decider.missedSince(decider.startedAt)
                     && !decider.pausedSince(decider.startedAt)
                     && !world.disturbedSince(decider.startedAt)
@@ -737,14 +737,13 @@ final class Invariants {
         @Override
         void launches(SimulatedInstance machine) {
             DataDisk data = machine.data;
-            boolean known = world.plan.dataSeen()
-                    && world.plan.decidesStarts()
+            boolean known = world.plan.examinesData()
                     // A detached instance has no group, and so no mark.
                     && machine.inGroup
                     // The program may be paused between reading the mark and starting etcd.
                     && !Objects.requireNonNull(machine.decider).pausedSince(world.time.now() - LOOK)
-                    && world.weather.awsFailing == 0
-                    && world.weather.awsIsHonest();
+                    && world.calls.awsFailing == 0
+                    && world.calls.awsIsAccurate();
             // A node reads the mark shortly before it starts etcd.
             if (known
                     && data != null
@@ -854,8 +853,8 @@ final class Invariants {
         @Override
         void expires(SimulatedInstance machine) {
             long since = world.time.now() - AwsModel.HOOK_TIMEOUT / 2;
-            boolean couldExtend = world.weather.awsIsHonest()
-                    && !world.weather.awsFailedSince(since)
+            boolean couldExtend = world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(since)
                     && machine.periodic().stream()
                             .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
             if (couldExtend) {
@@ -933,10 +932,10 @@ final class Invariants {
                     && !own.frozen
                     && world.reachable(leader, own.self())
                     && own.self().equals(remove.member().id());
-            boolean held = world.plan.hooks()
+            boolean held = world.plan.has(Option.HOOKS)
                     // The program considers its own etcd unhealthy if the probe times out.
                     && !flight.program().missedSince(lookedSince(flight))
-                    && world.weather.awsIsHonest()
+                    && world.calls.awsIsAccurate()
                     && isTerminating(machine)
                     && flight.sentAt() - endsSince.getOrDefault(machine, flight.sentAt())
                             < Program.REPLACE_TIMEOUT.toMillis() - LOOK - Program.INTERVAL.toMillis()
@@ -1032,7 +1031,7 @@ final class Invariants {
         @Override
         void over() {
             boolean excused =
-                    world.plan.mode() != Mode.PERIODIC || world.convergedFor() >= 0 || world.recovery.needsOperator();
+                    world.plan.has(Option.ONE_SHOT) || world.convergedFor() >= 0 || world.recovery.needsOperator();
             if (!excused) {
                 List<String> last = new ArrayList<>();
                 for (SimulatedInstance machine : world.aws.machines()) {

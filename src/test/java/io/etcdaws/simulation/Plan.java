@@ -1,11 +1,13 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Policy.JoinAs;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.simulation.EtcdModel.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 
 /**
  * The parameters of one schedule.
@@ -13,43 +15,52 @@ import java.util.SplittableRandom;
  * @param seed the seed for all randomness during the run
  * @param nodes the initial desired capacity
  * @param version the etcd version
- * @param mode the program's mode
- * @param joinAs how nodes are added
- * @param hooks whether the group has lifecycle hooks
- * @param addressesReused whether a new instance may get the address of a terminated one
- * @param forgetful whether EC2 forgets terminated instances at once
- * @param dataSeen whether the program can read etcd's data directory
- * @param decidesStarts whether a one-shot run decides before each start of etcd; otherwise periodic mode signals once
- *     that etcd may start
- * @param named whether the group takes over a cluster whose members have DNS names and custom names
+ * @param options how the group differs from an ordinary one
  * @param steps the faults, ordered by time
  * @param quietAt when all faults stop, in milliseconds
  */
-record Plan(
-        long seed,
-        int nodes,
-        EtcdModel.Version version,
-        Mode mode,
-        JoinAs joinAs,
-        boolean hooks,
-        boolean addressesReused,
-        boolean forgetful,
-        boolean dataSeen,
-        boolean decidesStarts,
-        boolean named,
-        List<Step> steps,
-        long quietAt) {
+record Plan(long seed, int nodes, Version version, Set<Option> options, List<Step> steps, long quietAt) {
     private static final List<Step.Kind> KINDS = List.of(Step.Kind.values());
+    private static final List<Version> VERSIONS = List.of(Version.values());
     private static final int MOST_STEPS = 5;
     private static final long EARLY = 15_000;
     private static final long SPREAD = 45_000;
     private static final long AFTER = 5_000;
 
+    /** A way in which a group may differ from an ordinary one. */
+    enum Option {
+        /** The program never runs in periodic mode. */
+        ONE_SHOT(10),
+        JOIN_AS_VOTER(4),
+        /** The group has lifecycle hooks. */
+        HOOKS(3),
+        /** A new instance may get the address of a terminated one. */
+        ADDRESSES_REUSED(3),
+        /** EC2 forgets terminated instances at once. */
+        EC2_FORGETS(4),
+        DATA_DIRECTORY_UNKNOWN(6),
+        /** No one-shot run decides before each start of etcd. Periodic mode signals once that etcd may start. */
+        STARTS_WITHOUT_DECISION(5),
+        /** The group takes over a cluster whose members have DNS names and custom names. */
+        DNS_NAMES(12);
+
+        private final int oneIn;
+
+        Option(int oneIn) {
+            this.oneIn = oneIn;
+        }
+    }
+
     Plan {
+        options = new TreeSet<>(options);
         // One-shot mode exits, so it must run again before each start of etcd.
-        decidesStarts |= mode == Mode.ONCE || named;
+        if (options.contains(Option.ONE_SHOT)) {
+            options.remove(Option.STARTS_WITHOUT_DECISION);
+        }
         // An operator who installs the program beside a running etcd configures its data directory.
-        dataSeen |= named;
+        if (options.contains(Option.DNS_NAMES)) {
+            options.removeAll(Set.of(Option.STARTS_WITHOUT_DECISION, Option.DATA_DIRECTORY_UNKNOWN));
+        }
         steps = steps.stream().sorted(Comparator.comparingLong(Step::at)).toList();
     }
 
@@ -65,21 +76,29 @@ record Plan(
             Step.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
             steps.add(new Step(random.nextLong(0, spread), kind, random.nextInt(nodes), 1 + random.nextInt(40)));
         }
-        EtcdModel.Version[] versions = EtcdModel.Version.values();
-        return new Plan(
-                random.nextLong(),
-                nodes,
-                versions[random.nextInt(versions.length)],
-                random.nextInt(10) == 0 ? Mode.ONCE : Mode.PERIODIC,
-                random.nextInt(4) == 0 ? JoinAs.VOTER : JoinAs.AUTO,
-                random.nextInt(3) == 0,
-                random.nextInt(3) == 0,
-                random.nextInt(4) == 0,
-                random.nextInt(6) != 0,
-                random.nextInt(5) != 0,
-                random.nextInt(12) == 0,
-                steps,
-                count == 0 ? EARLY : spread + AFTER);
+        long runSeed = random.nextLong();
+        Version version = VERSIONS.get(random.nextInt(VERSIONS.size()));
+        Set<Option> options = EnumSet.allOf(Option.class);
+        options.removeIf(option -> random.nextInt(option.oneIn) != 0);
+        return new Plan(runSeed, nodes, version, options, steps, count == 0 ? EARLY : spread + AFTER);
+    }
+
+    /** Whether the program can read etcd's data directory. */
+    boolean dataSeen() {
+        return !has(Option.DATA_DIRECTORY_UNKNOWN);
+    }
+
+    boolean decidesStarts() {
+        return !has(Option.STARTS_WITHOUT_DECISION);
+    }
+
+    /** Whether the program examines the data before each start of etcd. */
+    boolean examinesData() {
+        return dataSeen() && decidesStarts();
+    }
+
+    boolean has(Option option) {
+        return options.contains(option);
     }
 
     boolean has(Step.Kind... kinds) {
@@ -87,27 +106,10 @@ record Plan(
     }
 
     Plan with(int someNodes, List<Step> someSteps) {
-        return new Plan(
-                seed,
-                someNodes,
-                version,
-                mode,
-                joinAs,
-                hooks,
-                addressesReused,
-                forgetful,
-                dataSeen,
-                decidesStarts,
-                named,
-                someSteps,
-                quietAt);
+        return new Plan(seed, someNodes, version, options, someSteps, quietAt);
     }
 
     String describe() {
-        return nodes + " nodes, etcd " + version.text + ", " + mode + ", join-as " + joinAs + (hooks ? ", hooks" : "")
-                + (addressesReused ? ", addresses reused" : "") + (forgetful ? ", EC2 forgets at once" : "")
-                + (dataSeen ? "" : ", data directory unknown")
-                + (decidesStarts ? "" : ", etcd starts without a decision")
-                + (named ? ", members with DNS names" : "");
+        return nodes + " nodes, etcd " + version.text + ", " + options;
     }
 }

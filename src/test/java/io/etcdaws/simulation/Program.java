@@ -24,6 +24,7 @@ import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.simulation.Plan.Option;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,8 +89,8 @@ final class Program {
     private int callsUntilCrash = -1;
     private int callsUntilPause = -1;
     private long pause;
-    private long pausedAt = Long.MIN_VALUE / 2;
-    private long missedAt = Long.MIN_VALUE / 2;
+    private long pausedAt = VirtualTime.NEVER;
+    private long missedAt = VirtualTime.NEVER;
     private Set<Guard> firedBefore = Set.of();
 
     /** When the current or most recent round began. */
@@ -122,7 +123,7 @@ final class Program {
         this.random = new SplittableRandom(seed);
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        this.actor = world.stage.start(reconciler(outcome), process);
+        this.actor = world.actors.start(reconciler(outcome), process);
         CompletionStage<Outcome> end = outcome;
         end.whenComplete(this::ended);
     }
@@ -151,7 +152,7 @@ final class Program {
                 context.spawn(PeersFileWriter.create(disk, FILE_SETTINGS), "peers-file-writer"),
                 Optional.empty(),
                 disk,
-                world::endpoint,
+                Samples::endpoint,
                 Runnable::run,
                 clock,
                 this::jittered,
@@ -159,10 +160,9 @@ final class Program {
     }
 
     Policy policy() {
-        Plan plan = world.plan;
         return Samples.policy(
                 Policy.Role.MEMBER,
-                plan.joinAs(),
+                world.plan.has(Option.JOIN_AS_VOTER) ? Policy.JoinAs.VOTER : Policy.JoinAs.AUTO,
                 REMOVE_AFTER,
                 machine.givenUp,
                 mode == Mode.PERIODIC
@@ -268,7 +268,7 @@ final class Program {
             alive = false;
             unlock();
             world.time.goOn(process);
-            world.stage.stop(actor);
+            world.actors.stop(actor);
         }
     }
 

@@ -1,89 +1,70 @@
 package io.etcdaws.simulation;
 
-import com.google.gson.JsonArray;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.PeerUrl;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Real etcd processes on loopback addresses, and {@code etcdctl}. */
-final class RealEtcd implements CalibratedEtcd {
-    private static final int SERVES_WITHIN = 6_000;
+final class RealEtcd extends CalibratedEtcd {
     private static final String FAILED = "Error: ";
+    private static final Pattern REFUSAL = Pattern.compile("etcdserver: ([^\"}\\n]*)");
 
     private final Path binaries;
     private final Path directory;
-    private final int number;
     private final Map<Integer, Process> processes = new HashMap<>();
+    private long lastAddSecond;
 
-    RealEtcd(String variable, Path directory, int number) {
+    RealEtcd(String variable, Path directory, int story) {
+        super(story);
         this.binaries = Path.of(Objects.requireNonNull(System.getenv(variable), variable), "bin");
         this.directory = directory;
-        this.number = number;
-    }
-
-    /** The address of a node in the story of that number. */
-    static String address(int number, int node) {
-        return "127." + System.getProperty("lab.network", "100") + "." + (230 + number) + "." + (10 + node);
-    }
-
-    private String peer(int node) {
-        return "http://" + address(number, node) + ":2380";
     }
 
     private String client(int node) {
-        return "http://" + address(number, node) + ":2379";
+        return "http://" + address(node) + ":2379";
     }
 
     @Override
-    public String start(int node, String state, List<Integer> list) {
-        try {
-            Files.createDirectories(directory);
-            Process process = new ProcessBuilder(
-                            binaries.resolve("etcd").toString(),
-                            "--name=n" + node,
-                            "--data-dir=" + data(node),
-                            "--listen-client-urls=" + client(node),
-                            "--advertise-client-urls=" + client(node),
-                            "--listen-peer-urls=" + peer(node),
-                            "--initial-advertise-peer-urls=" + peer(node),
-                            "--initial-cluster-state=" + state,
-                            "--initial-cluster="
-                                    + list.stream()
-                                            .map(each -> "n" + each + "=" + peer(each))
-                                            .collect(Collectors.joining(",")))
-                    .redirectErrorStream(true)
-                    .redirectOutput(directory.resolve("n" + node + ".log").toFile())
-                    .start();
-            processes.put(node, process);
-            long until = System.currentTimeMillis() + SERVES_WITHIN;
-            while (System.currentTimeMillis() < until) {
-                pass(200);
-                if (!process.isAlive()) {
-                    return "ends";
-                }
-                if (!control(1_000, node, "endpoint", "status").isEmpty()) {
-                    return "serves";
-                }
-            }
+    String start(int node, String state, List<Integer> list) {
+        ProcessBuilder etcd = new ProcessBuilder(
+                binaries.resolve("etcd").toString(),
+                "--name=n" + node,
+                "--data-dir=" + data(node),
+                "--listen-client-urls=" + client(node),
+                "--advertise-client-urls=" + client(node),
+                "--listen-peer-urls=" + peer(node),
+                "--initial-advertise-peer-urls=" + peer(node),
+                "--initial-cluster-state=" + state,
+                "--initial-cluster=" + initialCluster(list));
+        etcd.redirectErrorStream(true)
+                .redirectOutput(directory.resolve("n" + node + ".log").toFile());
+        assertDoesNotThrow(() -> Files.createDirectories(directory));
+        Process process = assertDoesNotThrow(etcd::start);
+        processes.put(node, process);
+        if (!soon(
+                () -> !process.isAlive() || !etcdctl(1, node, "endpoint status").startsWith(FAILED))) {
             return "forms";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return process.isAlive() ? "serves" : "ends";
     }
 
     private Path data(int node) {
@@ -91,134 +72,113 @@ final class RealEtcd implements CalibratedEtcd {
     }
 
     @Override
-    public void kill(int node) {
+    void kill(int node) {
         started(node).destroyForcibly().onExit().join();
     }
 
     @Override
-    public void wipe(int node) {
-        try (Stream<Path> files = Files.walk(data(node))) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    void wipe(int node) {
+        assertDoesNotThrow(() -> Files.move(data(node), directory.resolve("wiped-" + node)));
+    }
+
+    @Override
+    String add(int via, int node, boolean learner) {
+        // etcd derives the member id from the time in seconds, and refuses a repeated id with a different message.
+        Awaitility.await().until(() -> Instant.now().getEpochSecond() > lastAddSecond);
+        String answer = changed(via, "add n" + node + " --peer-urls=" + peer(node) + " --learner=" + learner);
+        lastAddSecond = Instant.now().getEpochSecond();
+        return answer;
+    }
+
+    @Override
+    String remove(int via, int node) {
+        return changed(via, "remove " + member(via, node).id());
+    }
+
+    @Override
+    String promote(int via, int node) {
+        return changed(via, "promote " + member(via, node).id());
+    }
+
+    private String changed(int via, String command) {
+        String output = etcdctl(8, via, "member " + command);
+        Matcher refusal = REFUSAL.matcher(output);
+        if (refusal.find()) {
+            return refusal.group(1).strip();
         }
+        return output.startsWith(FAILED) ? "hangs" : "done";
     }
 
     @Override
-    public String add(int via, int node, boolean learner) {
-        List<String> command = new ArrayList<>(List.of("member", "add", "n" + node, "--peer-urls=" + peer(node)));
-        if (learner) {
-            command.add("--learner");
-        }
-        return changed(via, command.toArray(String[]::new));
+    String write(int via) {
+        return etcdctl(4, via, "put key value").startsWith(FAILED) ? "fails" : "done";
     }
 
     @Override
-    public String remove(int via, int node) {
-        return changed(via, "member", "remove", id(via, node));
+    String cluster(int via) {
+        JsonElement id = list(via).getAsJsonObject("header").get("cluster_id");
+        return id.getAsBigInteger().toString(16);
     }
 
     @Override
-    public String promote(int via, int node) {
-        return changed(via, "member", "promote", id(via, node));
+    List<Member> members(int via) {
+        return list(via).getAsJsonArray("members").asList().stream()
+                .map(member -> parse(member.getAsJsonObject()))
+                .toList();
     }
 
-    private String changed(int via, String... command) {
-        String said = said(8_000, via, command);
-        if (said.contains("etcdserver: ")) {
-            return said.substring(said.indexOf("etcdserver: ") + 12)
-                    .lines()
-                    .findFirst()
-                    .orElse("")
-                    .replaceAll("[\"}].*", "")
-                    .strip();
-        }
-        return said.startsWith(FAILED) ? "hangs" : "done";
-    }
-
-    @Override
-    public String write(int via) {
-        return control(4_000, via, "put", "key", "value").isEmpty() ? "fails" : "done";
-    }
-
-    @Override
-    public String cluster(int via) {
-        return Long.toHexString(list(via)
-                .getAsJsonObject("header")
-                .get("cluster_id")
-                .getAsBigInteger()
-                .longValue());
-    }
-
-    @Override
-    public String members(int via) {
-        JsonArray members = list(via).getAsJsonArray("members");
-        int learners = 0;
-        for (JsonElement member : members) {
-            learners += member.getAsJsonObject().has("isLearner") ? 1 : 0;
-        }
-        return members.size() + " members, " + learners + " learners";
-    }
-
-    private String id(int via, int node) {
-        for (JsonElement member : list(via).getAsJsonArray("members")) {
-            JsonObject one = member.getAsJsonObject();
-            if (one.getAsJsonArray("peerURLs").get(0).getAsString().equals(peer(node))) {
-                return Long.toHexString(one.get("ID").getAsBigInteger().longValue());
-            }
-        }
-        return "0";
+    private static Member parse(JsonObject member) {
+        MemberId id = new MemberId(member.get("ID").getAsBigInteger().longValue());
+        PeerUrl url = PeerUrl.parse(member.get("peerURLs").getAsString());
+        return new Member(id, "", List.of(url), List.of(), member.has("isLearner"));
     }
 
     private JsonObject list(int via) {
-        return JsonParser.parseString(control(5_000, via, "member", "list", "-w", "json"))
-                .getAsJsonObject();
+        return JsonParser.parseString(etcdctl(5, via, "member list -w json")).getAsJsonObject();
     }
 
     @Override
-    public String process(int node) {
-        return started(node).isAlive() ? "runs" : "ended";
+    String awaitExit(int node) {
+        return soon(() -> !started(node).isAlive()) ? "ended" : "runs";
     }
 
     private Process started(int node) {
         return Objects.requireNonNull(processes.get(node));
     }
 
+    /** Tries to add node 1 again. etcd only notices the duplicate URL after it has checked its connections. */
     @Override
-    public void rest() {
-        pass(6_500); // etcd refuses changes for 5 s after a member connects, and does not report when that ends
+    void awaitConnected() {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> add(1, 1, true), "Peer URLs already exists"::equals);
     }
 
-    private static void pass(long millis) {
-        CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS))
-                .join();
-    }
-
-    /** Returns the output of {@code etcdctl}, or an empty string if it fails. */
-    private String control(int millis, int via, String... command) {
-        String said = said(millis, via, command);
-        return said.startsWith(FAILED) ? "" : said;
-    }
-
-    private String said(int millis, int via, String... command) {
+    private static boolean soon(Callable<Boolean> condition) {
         try {
-            List<String> all = new ArrayList<>(List.of(
-                    binaries.resolve("etcdctl").toString(),
-                    "--endpoints=" + client(via),
-                    "--dial-timeout=1s",
-                    "--command-timeout=" + millis + "ms"));
-            all.addAll(List.of(command));
-            // Since 3.6, etcdctl also logs each attempt to stderr.
-            Path log = directory.resolve("etcdctl.log");
-            ProcessBuilder builder = new ProcessBuilder(all).redirectError(log.toFile());
-            builder.environment().put("ETCDCTL_API", "3");
-            Process process = builder.start();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.onExit().join().exitValue() == 0 ? said : FAILED + said + Files.readString(log);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            Awaitility.await()
+                    .pollInSameThread()
+                    .atMost(Duration.ofMillis(PATIENCE))
+                    .until(condition);
+            return true;
+        } catch (ConditionTimeoutException e) {
+            return false;
         }
+    }
+
+    /** Returns the output of {@code etcdctl}. It begins with {@link #FAILED} if the command fails. */
+    private String etcdctl(int seconds, int via, String command) {
+        String options = " --endpoints=" + client(via) + " --dial-timeout=1s --command-timeout=" + seconds + "s";
+        // Since 3.6, etcdctl also logs each attempt to stderr.
+        Path log = directory.resolve("etcdctl.log");
+        ProcessBuilder builder = new ProcessBuilder(binaries.resolve("etcdctl").toString()).redirectError(log.toFile());
+        builder.command().addAll(List.of((command + options).split(" ", -1)));
+        builder.environment().put("ETCDCTL_API", "3");
+        return assertDoesNotThrow(() -> {
+            Process process = builder.start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return process.waitFor() == 0 ? output : FAILED + output + Files.readString(log);
+        });
     }
 
     @Override

@@ -7,8 +7,8 @@ import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Rule;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -129,11 +129,11 @@ final class Recovery {
      * unreadable data, or an etcd start delayed by a full disk or a hung program.
      */
     boolean hiddenFromOneShots() {
-        return world.plan.mode() == Mode.ONCE
+        return world.plan.has(Option.ONE_SHOT)
                 && world.aws.mark.isEmpty()
                 && (dataUnseen()
                         || world.plan.has(Kind.FULL_DISK, Kind.PAUSE, Kind.PAUSE_MACHINE)
-                        || !world.weather.awsIsHonest());
+                        || !world.calls.awsIsAccurate());
     }
 
     /** Whether a disk that the program cannot read was lost, copied or rolled back. */
@@ -263,7 +263,7 @@ final class Recovery {
 
     /** The program must treat a dead member as foreign if its name and address match no instance. */
     private boolean strangerIsGone() {
-        return world.plan.named()
+        return world.plan.has(Option.DNS_NAMES)
                 && world.leader().stream()
                         .flatMap(process -> process.disk.members().stream())
                         .filter(member -> InstanceId.fromName(member.name()).isEmpty())

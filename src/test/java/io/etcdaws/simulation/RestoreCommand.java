@@ -15,6 +15,7 @@ import io.etcdaws.membership.Restoring.Start;
 import io.etcdaws.membership.Restoring.Unmarked;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.simulation.Plan.Option;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +60,8 @@ final class RestoreCommand {
     }
 
     void run() {
-        boolean possible = world.plan.dataSeen()
-                && world.plan.decidesStarts()
-                && world.plan.mode() == Mode.PERIODIC
+        boolean possible = world.plan.examinesData()
+                && !world.plan.has(Option.ONE_SHOT)
                 && machine.runs()
                 && machine.inGroup
                 && machine.restore == null;

@@ -2,12 +2,12 @@ package io.etcdaws.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import io.etcdaws.membership.Rule;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +30,7 @@ public final class Simulate {
         }
         Class<?> guarded = new GuardedLoader().loadClass(Simulate.class.getName());
         try {
-            Object failed = guarded.getMethod("run", long.class, long.class, int.class, int.class)
-                    .invoke(
-                            null,
-                            Long.parseLong(arguments[0]),
-                            Long.parseLong(arguments[1]),
-                            Integer.parseInt(arguments[2]),
-                            Integer.parseInt(arguments[3]));
+            Object failed = guarded.getMethod("run", List.class).invoke(null, List.of(arguments));
             System.exit(Boolean.TRUE.equals(failed) ? 1 : 0);
         } catch (InvocationTargetException e) {
             e.printStackTrace();
@@ -45,71 +39,53 @@ public final class Simulate {
     }
 
     /** Runs the schedules in the instrumented program. Returns whether a seed failed. */
-    public static boolean run(long seeds, long from, int fewest, int most) throws InterruptedException {
+    public static boolean run(List<String> arguments) {
+        long seeds = Long.parseLong(arguments.get(0));
+        long from = Long.parseLong(arguments.get(1));
+        LongFunction<Plan> plans =
+                seed -> Plan.of(seed, Integer.parseInt(arguments.get(2)), Integer.parseInt(arguments.get(3)));
         // The program would log a hundred lines per schedule.
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLoggerList()
                 .forEach(logger -> logger.setLevel(Level.OFF));
         if (seeds == 0) {
-            return tell(from, fewest, most);
+            return explain(from, plans);
         }
         long began = System.nanoTime();
-        Fleet fleet = Fleet.run(from, seeds, fewest, most, System.err::println);
+        ParallelRun run = new ParallelRun(from, seeds, plans);
         double seconds = (System.nanoTime() - began) / 1e9;
         System.out.printf(
-                Locale.ROOT,
-                "%d schedules of seeds %d to %d, %d rounds, in %.0f s: %.0f schedules a second, %.0f a second of one"
-                        + " processor%n",
-                seeds,
-                from,
-                from + seeds - 1,
-                fleet.coverage.rounds,
-                seconds,
-                seeds / seconds,
-                seeds / fleet.processorSeconds);
-        tell(fleet.coverage);
-        System.out.println(fleet.failed.size() + " seeds failed");
-        fleet.failed.entrySet().stream()
+                "%s schedules of seeds %s to %s, %s rounds, ", seeds, from, from + seeds - 1, run.coverage.rounds);
+        System.out.printf(
+                "in %.0f s: %.0f schedules a second, %.0f a second of one processor%n",
+                seconds, seeds / seconds, seeds / run.processorSeconds.sum());
+        run.coverage.print();
+        System.out.println(run.failed.size() + " seeds failed");
+        run.failed.entrySet().stream()
                 .limit(40)
                 .forEach(failed -> System.out.println("  " + failed.getKey() + " " + failed.getValue().invariant));
-        return !fleet.failed.isEmpty() && tell(fleet.failed.keySet().iterator().next(), fewest, most);
-    }
-
-    private static void tell(Coverage coverage) {
-        System.out.println("rules that decided:");
-        for (Rule rule : Rule.values()) {
-            if (rule != Rule.FOLLOW_MEMBERS && rule != Rule.IDENTIFY_NODE) {
-                System.out.printf(Locale.ROOT, "  %-24s %9d%n", rule, coverage.rules.getOrDefault(rule, 0L));
-            }
-        }
-        System.out.println("decisions: " + coverage.decisions);
-        System.out.println("guards that said no, and where something else would have been done without:");
-        for (Guard guard : Guard.values()) {
-            System.out.printf(
-                    Locale.ROOT,
-                    "  %9d %9d  %s%n",
-                    coverage.fired.getOrDefault(guard, 0L),
-                    coverage.prevented.getOrDefault(guard, 0L),
-                    guard.text);
-        }
+        return !run.failed.isEmpty() && explain(run.failed.keySet().iterator().next(), plans);
     }
 
     /** Prints the transcript of one seed, after shrinking a failing plan. Returns whether the seed fails. */
-    private static boolean tell(long seed, int fewest, int most) {
-        Plan plan = Plan.of(seed, fewest, most);
-        Stage stage = Stage.create();
-        Optional<Violation> violation = Simulation.run(plan, stage, new Coverage());
-        Plan told = violation.map(found -> shrink(plan, found.invariant, stage)).orElse(plan);
-        System.out.println("seed " + seed + ":");
-        told.steps().forEach(step -> System.out.printf(Locale.ROOT, "  at %.1f s %s%n", step.at() / 1000.0, step));
-        Simulation.tell(told, stage, System.out::println);
-        stage.close();
-        return violation.isPresent();
+    private static boolean explain(long seed, LongFunction<Plan> plans) {
+        Plan plan = plans.apply(seed);
+        try (VirtualActors actors = new VirtualActors()) {
+            Optional<Violation> violation = Simulation.run(plan, actors);
+            Plan shortest = violation
+                    .map(found -> shrink(plan, found.invariant, actors))
+                    .orElse(plan);
+            System.out.println("seed " + seed + ":");
+            shortest.steps()
+                    .forEach(step -> System.out.printf(Locale.ROOT, "  at %.1f s %s%n", step.at() / 1000.0, step));
+            Simulation.explain(shortest, actors, System.out::println);
+            return violation.isPresent();
+        }
     }
 
     /** Reduces a plan to the fewest steps and nodes that still violate the same invariant. */
-    private static Plan shrink(Plan plan, String invariant, Stage stage) {
-        Predicate<Plan> fails = candidate -> Simulation.run(candidate, stage, new Coverage())
+    private static Plan shrink(Plan plan, String invariant, VirtualActors actors) {
+        Predicate<Plan> fails = candidate -> Simulation.run(candidate, actors)
                 .filter(found -> found.invariant.equals(invariant))
                 .isPresent();
         Plan shortest = plan;

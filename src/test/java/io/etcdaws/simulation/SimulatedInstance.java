@@ -66,7 +66,7 @@ final class SimulatedInstance {
     boolean placed;
 
     /** When etcd was last allowed to start, in milliseconds. */
-    long allowedAt = Long.MIN_VALUE / 2;
+    long allowedAt = VirtualTime.NEVER;
 
     /** Whether the peers file was written or found up to date since the last boot. */
     boolean fileReady;
@@ -98,8 +98,8 @@ final class SimulatedInstance {
     /** Whether writing the peers file fails. */
     boolean fileUnwritable;
 
-    SimulatedInstance(InstanceId id, Address address, String zone) {
-        this.id = id;
+    SimulatedInstance(int number, Address address, String zone) {
+        this.id = new InstanceId("i-%08x".formatted(number));
         this.address = address;
         this.zone = zone;
     }

@@ -10,7 +10,6 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Member;
@@ -23,6 +22,7 @@ import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Launcher.PeersFileText;
+import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,11 +53,11 @@ final class Simulation implements EtcdModel.Watcher {
     private static final int MOST_EVENTS = 400_000;
 
     final Plan plan;
-    final Stage stage;
+    final VirtualActors actors;
     final VirtualTime time;
     final RandomGenerator random;
     final Network network;
-    final Weather weather;
+    final CallFaults calls;
     final EtcdModel etcd;
     final EtcdApi api;
     final AwsModel aws = new AwsModel(this);
@@ -83,43 +83,37 @@ final class Simulation implements EtcdModel.Watcher {
     private final @Nullable Consumer<String> transcript;
     private final List<Runnable> thawed = new ArrayList<>();
     private final Map<Address, SimulatedInstance> named = new HashMap<>();
-    private long disturbedAt = Long.MIN_VALUE / 2;
+    private long disturbedAt = VirtualTime.NEVER;
     private long convergedAt = -1;
     private boolean hopeless;
     private Optional<Violation> violation = Optional.empty();
 
-    private Simulation(Plan plan, Stage stage, Coverage coverage, @Nullable Consumer<String> transcript) {
+    private Simulation(Plan plan, VirtualActors actors, Coverage coverage, @Nullable Consumer<String> transcript) {
         this.plan = plan;
-        this.stage = stage;
-        this.time = stage.time;
+        this.actors = actors;
+        this.time = actors.time;
         this.coverage = coverage;
         this.transcript = transcript;
         this.random = new SplittableRandom(plan.seed());
         this.network = new Network(time);
-        this.weather = new Weather(time, random);
+        this.calls = new CallFaults(time, random);
         this.etcd = new EtcdModel(time, network, random, plan.version(), this);
         this.api = new EtcdApi(etcd);
         this.launcher = new Launcher(etcd, this::resolve);
     }
 
     /** Runs a schedule and returns its violation, if any. */
-    static Optional<Violation> run(Plan plan, Stage stage, Coverage coverage) {
-        return new Simulation(plan, stage, coverage, null).run();
+    static Optional<Violation> run(Plan plan, VirtualActors actors) {
+        return run(plan, actors, new Coverage());
     }
 
-    /** Runs a schedule with these guards switched off. */
-    static Optional<Violation> runWithout(Set<Guard> guards, Plan plan, Stage stage) {
-        Guard.switchOff(guards);
-        try {
-            return run(plan, stage, new Coverage());
-        } finally {
-            Guard.switchOff(Set.of());
-        }
+    static Optional<Violation> run(Plan plan, VirtualActors actors, Coverage coverage) {
+        return new Simulation(plan, actors, coverage, null).run();
     }
 
     /** Runs a schedule and writes a transcript. */
-    static Optional<Violation> tell(Plan plan, Stage stage, Consumer<String> transcript) {
-        return new Simulation(plan, stage, new Coverage(), transcript).run();
+    static Optional<Violation> explain(Plan plan, VirtualActors actors, Consumer<String> transcript) {
+        return new Simulation(plan, actors, new Coverage(), transcript).run();
     }
 
     private Optional<Violation> run() {
@@ -137,8 +131,8 @@ final class Simulation implements EtcdModel.Watcher {
             return violation;
         } finally {
             aws.machines().forEach(machine -> List.copyOf(machine.programs).forEach(Program::die));
-            stage.clear();
-            coverage.schedules++;
+            actors.clear();
+            coverage.schedules.increment();
         }
     }
 
@@ -170,7 +164,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     private boolean over() {
-        boolean settled = plan.mode() == Mode.PERIODIC
+        boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
                 : time.now() > plan.quietAt() + 40_000;
         return quiet && (settled || hopeless) && !recovery.isDueToServe();
@@ -183,11 +177,6 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     // Queries.
-
-    /** The client and peer URLs of the etcd at an address. */
-    Endpoint endpoint(Address address) {
-        return new Endpoint(address, "http://" + address + ":2379", "http://" + address + ":2380");
-    }
 
     boolean reachable(EtcdProcess from, MemberId member) {
         return etcd.processes().stream()
@@ -264,7 +253,10 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** Makes an initial machine a member of an existing cluster with DNS names, whose operator has marked the group. */
     private void takeOver(SimulatedInstance machine) {
-        if (!plan.named() || named.size() == plan.nodes() || machine.givenName.isPresent() || machine.data != null) {
+        if (!plan.has(Option.DNS_NAMES)
+                || named.size() == plan.nodes()
+                || machine.givenName.isPresent()
+                || machine.data != null) {
             return;
         }
         Map<String, List<PeerUrl>> urls = new TreeMap<>();
@@ -297,7 +289,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     void startPeriodic(SimulatedInstance machine) {
-        if (machine.runs() && plan.mode() == Mode.PERIODIC) {
+        if (machine.runs() && !plan.has(Option.ONE_SHOT)) {
             startProgram(machine, Mode.PERIODIC);
         }
     }
@@ -413,7 +405,7 @@ final class Simulation implements EtcdModel.Watcher {
     void round(Program program, Round round) {
         coverage.round(round, program.policy(), program.newly(Guard.fired()));
         if (transcript != null) {
-            note(program.machine.id.value(), Telling.round(round));
+            note(program.machine.id.value(), Transcript.round(round));
         }
         if (round.settled() && !program.machine.fileReady && !plan.decidesStarts()) {
             program.machine.fileReady = true;
@@ -513,7 +505,7 @@ final class Simulation implements EtcdModel.Watcher {
     /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
     private boolean isForeign(SimulatedInstance machine, DataDisk data) {
         // The program sets a removed member's data aside if it can read it and decides before each start.
-        boolean operatorsTask = !(plan.dataSeen() && plan.decidesStarts());
+        boolean operatorsTask = !plan.examinesData();
         return data.rolledBack
                 || machine.holdsCopy()
                 || leader().filter(leader -> !leader.disk.cluster.equals(data.cluster)
@@ -654,7 +646,7 @@ final class Simulation implements EtcdModel.Watcher {
             if (process == null || !leader.get().disk.lists(process.self())) {
                 return machine + " has no member";
             }
-            if (!plan.named() && members.stream().noneMatch(member -> member.isAt(machine.address))) {
+            if (!plan.has(Option.DNS_NAMES) && members.stream().noneMatch(member -> member.isAt(machine.address))) {
                 return "the member list does not know the address of " + machine;
             }
             if (machine.periodic().isEmpty()

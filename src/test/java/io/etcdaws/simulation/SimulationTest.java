@@ -3,66 +3,49 @@ package io.etcdaws.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import io.etcdaws.membership.Policy.JoinAs;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("exhaustive")
+@ExtendWith(QuietLog.class)
 final class SimulationTest {
     private static final int SCHEDULES = Integer.getInteger("simulation.schedules", 5_000);
-    private static final Logger PROGRAM = (Logger) LoggerFactory.getLogger("io.etcdaws");
 
-    private final @Nullable Level level = PROGRAM.getLevel();
-
-    @BeforeEach
-    void silence() {
-        PROGRAM.setLevel(Level.OFF);
-    }
-
-    @AfterEach
-    void speak() {
-        PROGRAM.setLevel(level);
-    }
+    @AutoClose
+    private final VirtualActors actors = new VirtualActors();
 
     @Test
-    void whateverHappensToTheGroupAllInvariantsHold() throws InterruptedException {
-        Fleet fleet = Fleet.run(1, SCHEDULES, 1, 7, news -> {});
+    void whateverHappensToTheGroupAllInvariantsHold() {
+        ParallelRun run = new ParallelRun(1, SCHEDULES, seed -> Plan.of(seed, 1, 7));
 
-        assertEquals(Map.of(), fleet.failed, "run scripts/simulate --nodes 1..7 --seed with one of these");
-        assertEquals(SCHEDULES, fleet.coverage.schedules);
+        assertEquals(Map.of(), run.failed, "run scripts/simulate --nodes 1..7 --seed with one of these");
+        assertEquals(SCHEDULES, run.coverage.schedules.sum());
     }
 
     @Test
     void theSameSeedIsTheSameSchedule() {
-        Stage stage = Stage.create();
         for (long seed = 1; seed <= 5; seed++) {
-            assertEquals(transcript(seed, stage), transcript(seed, stage));
+            assertEquals(transcript(seed), transcript(seed));
         }
-        stage.close();
     }
 
     @Test
     void aGroupWithoutFaultsFormsOneClusterAndRests() {
-        Stage stage = Stage.create();
         Plan calm = Plan.of(2, 3, 3).with(3, List.of());
         List<String> told = new ArrayList<>();
 
-        assertTrue(Simulation.tell(calm, stage, told::add).isEmpty());
+        assertTrue(Simulation.explain(calm, actors, told::add).isEmpty());
 
         assertTrue(told.stream().anyMatch(line -> line.endsWith("converged")), String.join("\n", told));
-        stage.close();
     }
 
     @Test
@@ -80,31 +63,16 @@ final class SimulationTest {
     }
 
     /** Runs the steps in a group with lifecycle hooks. The faults last longer than a hook's timeout. */
-    private static void assertHolds(int nodes, Step... steps) {
-        Stage stage = Stage.create();
+    private void assertHolds(int nodes, Step... steps) {
         for (long seed = 1; seed <= 10; seed++) {
-            Plan plan = new Plan(
-                    seed,
-                    nodes,
-                    EtcdModel.Version.V3_5,
-                    Mode.PERIODIC,
-                    JoinAs.AUTO,
-                    true,
-                    false,
-                    false,
-                    true,
-                    true,
-                    false,
-                    List.of(steps),
-                    180_000);
-            assertEquals(Optional.empty(), Simulation.run(plan, stage, new Coverage()));
+            Plan plan = new Plan(seed, nodes, EtcdModel.Version.V3_5, Set.of(Option.HOOKS), List.of(steps), 180_000);
+            assertEquals(Optional.empty(), Simulation.run(plan, actors));
         }
-        stage.close();
     }
 
-    private static List<String> transcript(long seed, Stage stage) {
+    private List<String> transcript(long seed) {
         List<String> lines = new ArrayList<>();
-        Simulation.tell(Plan.of(seed, 1, 7), stage, lines::add);
+        Simulation.explain(Plan.of(seed, 1, 7), actors, lines::add);
         return lines;
     }
 }

@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Cancellable;
 
 /**
@@ -17,6 +16,9 @@ import org.apache.pekko.actor.Cancellable;
  * <p>The messages, timers and answers of a {@link Stoppable} wait while it is stopped.
  */
 final class VirtualTime {
+    /** A moment long before the beginning. */
+    static final long NEVER = Long.MIN_VALUE / 2;
+
     private static final Comparator<Event> IN_ORDER =
             Comparator.<Event>comparingLong(event -> event.at).thenComparingLong(event -> event.number);
 
@@ -131,11 +133,11 @@ final class VirtualTime {
     /**
      * Switches to a single thread. An actor system needs a second one during startup, when it waits for its own actors.
      */
-    void begin() throws InterruptedException {
-        CompletableFuture<Void> allBefore = CompletableFuture.runAsync(() -> begun = true, forStart);
-        allBefore.join();
+    void begin() {
+        CompletableFuture.runAsync(() -> begun = true, forStart).join();
+        // Waits for the tasks that were queued just before the switch.
+        CompletableFuture.runAsync(() -> {}, forStart).join();
         forStart.shutdown();
-        forStart.awaitTermination(1, TimeUnit.MINUTES);
     }
 
     /** Runs all ready tasks. */

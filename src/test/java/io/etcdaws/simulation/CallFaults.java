@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** The current latency, failure rate and staleness of calls to etcd and AWS. */
-final class Weather {
+final class CallFaults {
     private static final long REMEMBERED = 60_000;
 
     private final VirtualTime time;
     private final RandomGenerator random;
-    private long liedAt = Long.MIN_VALUE / 2;
-    private long failedAt = Long.MIN_VALUE / 2;
+    private long inaccurateAt = VirtualTime.NEVER;
+    private long failedAt = VirtualTime.NEVER;
 
     /** The percentage of messages to etcd that are lost. */
     int lost;
@@ -33,20 +33,20 @@ final class Weather {
     /** The maximum age of AWS answers, in milliseconds. */
     long awsLag;
 
-    Weather(VirtualTime time, RandomGenerator random) {
+    CallFaults(VirtualTime time, RandomGenerator random) {
         this.time = time;
         this.random = random;
     }
 
     /** Whether AWS has answered correctly for the last minute. */
-    boolean awsIsHonest() {
-        return awsPartial == 0 && awsLag == 0 && !awsMixes && time.now() - liedAt >= REMEMBERED;
+    boolean awsIsAccurate() {
+        return awsPartial == 0 && awsLag == 0 && !awsMixes && time.now() - inaccurateAt >= REMEMBERED;
     }
 
     /** Clears all faults. Wrong AWS answers are remembered for longer than any program acts on them. */
     void clear() {
-        if (!awsIsHonest()) {
-            liedAt = time.now();
+        if (!awsIsAccurate()) {
+            inaccurateAt = time.now();
         }
         lost = 0;
         slow = 0;
@@ -56,7 +56,7 @@ final class Weather {
         awsLag = 0;
     }
 
-    boolean loses() {
+    boolean losesMessage() {
         return happens(lost);
     }
 
@@ -71,12 +71,12 @@ final class Weather {
     }
 
     /** How long a message to etcd takes, in milliseconds. */
-    long way() {
+    long etcdLatency() {
         return happens(slow) ? 200 + random.nextLong(2_800) : 1 + random.nextLong(8);
     }
 
     /** How long a call to AWS takes. */
-    long awsWay() {
+    long awsLatency() {
         return 20 + random.nextLong(150);
     }
 
@@ -86,7 +86,7 @@ final class Weather {
     }
 
     /** The group as AWS reports it in this call. */
-    Group tell(Group group) {
+    Group report(Group group) {
         return inPart(awsMixes && group.expected().size() > 1 ? mixed(group) : group);
     }
 

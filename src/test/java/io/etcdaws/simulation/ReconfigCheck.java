@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Models {@code strict-reconfig-check}: a member checks a membership change against its own view before proposing it.
  */
-final class Checks {
+final class ReconfigCheck {
     private final EtcdModel etcd;
     private final EtcdProcess self;
     private final Entry.State state;
     private final List<Member> voters;
 
-    Checks(EtcdModel etcd, EtcdProcess self) {
+    ReconfigCheck(EtcdModel etcd, EtcdProcess self) {
         this.etcd = etcd;
         this.self = self;
         this.state = Objects.requireNonNull(self.disk.committed).state();

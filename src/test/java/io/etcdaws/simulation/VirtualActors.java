@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * An actor system that runs the program in virtual time, confined to one thread. Schedules reuse it, because creating
  * one takes longer than running a schedule.
  */
-final class Stage {
+final class VirtualActors implements AutoCloseable {
     private static final String CONFIG = """
             pekko {
               loggers = []
@@ -35,20 +35,20 @@ final class Stage {
             }
             """;
 
-    private interface Act extends Consumer<ActorContext<Act>> {}
+    private interface Task extends Consumer<ActorContext<Task>> {}
 
-    private final ActorSystem<Act> system;
+    private final ActorSystem<Task> system;
     final VirtualTime time;
     private final List<ActorRef<?>> actors = new ArrayList<>();
-    private final ClassLoader loader = Stage.class.getClassLoader();
+    private final ClassLoader loader = VirtualActors.class.getClassLoader();
 
-    private Stage() throws InterruptedException {
-        Behavior<Act> director = Behaviors.receive((context, act) -> {
-            act.accept(context);
+    VirtualActors() {
+        Behavior<Task> guardian = Behaviors.receive((context, task) -> {
+            task.accept(context);
             return Behaviors.same();
         });
         system = ActorSystem.create(
-                director,
+                guardian,
                 "simulation",
                 BootstrapSetup.create()
                         .withClassloader(loader)
@@ -56,16 +56,6 @@ final class Stage {
         time = ((VirtualScheduler) Adapter.toClassic(system).scheduler()).time;
         time.begin();
         time.drain();
-    }
-
-    /** A stage for this thread. */
-    static Stage create() {
-        try {
-            return new Stage();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the stage was made", e);
-        }
     }
 
     /** Starts an actor as part of the process, before any other event runs. */
@@ -89,7 +79,8 @@ final class Stage {
         time.reset();
     }
 
-    void close() {
+    @Override
+    public void close() {
         system.terminate();
         time.drain();
     }

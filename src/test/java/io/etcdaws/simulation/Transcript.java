@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats a round as one line of the transcript. */
-final class Telling {
-    private Telling() {}
+final class Transcript {
+    private Transcript() {}
 
     static String round(Round round) {
-        String seen = round.observation().map(Telling::seen).orElse("nothing");
+        String seen = round.observation().map(Transcript::seen).orElse("nothing");
         String decided = round.decision()
                 .map(decision -> decision.summary() + " [" + decision.reason().rule() + ": "
                         + decision.reason().why() + "]")

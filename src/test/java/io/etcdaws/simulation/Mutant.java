@@ -1,0 +1,204 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.simulation.EtcdModel.Version;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Step.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The program with one guard switched off, in a randomized situation in which that guard matters. The group has three ordinary nodes by default. The simulation and the invariants are those of all other schedules.
+ */
+public final class Mutant {
+    private static final long FORMED = 20_000;
+
+    private final List<Function<SplittableRandom, Step>> faults = new ArrayList<>();
+    private Set<Guard> alsoOff = Set.of();
+    private Set<Option> options = Set.of();
+    private int nodes = 3;
+    private long lastFault;
+    private long lasting = 45_000;
+
+    private Mutant() {}
+
+    /** Returns the first seed that fails without the guard, and its violation; empty if there is none. */
+    public static String findViolation(String guard, long seeds) {
+        Mutant mutant = new Mutant().situationFor(Guard.valueOf(guard));
+        Set<Guard> off = EnumSet.of(Guard.valueOf(guard));
+        off.addAll(mutant.alsoOff);
+        try (VirtualActors actors = new VirtualActors()) {
+            for (long seed = 1; seed <= seeds; seed++) {
+                Plan plan = mutant.plan(new SplittableRandom(seed));
+                Supplier<Optional<Violation>> run = () -> Simulation.run(plan, actors);
+                Optional<Violation> violation = Guard.without(off, run);
+                // A plan that also fails with the guard proves nothing about it.
+                if (violation.isPresent() && Guard.without(mutant.alsoOff, run).isEmpty()) {
+                    return seed + " " + violation.get().getMessage();
+                }
+            }
+            return "";
+        }
+    }
+
+    private Plan plan(SplittableRandom random) {
+        List<Step> steps = faults.stream().map(fault -> fault.apply(random)).toList();
+        return new Plan(random.nextLong(), nodes, Version.V3_5, options, steps, lastFault + lasting);
+    }
+
+    private Mutant situationFor(Guard guard) {
+        return switch (guard) {
+            case ONLY_EXPECTED_INSTANCE_JOINS ->
+                then(Kind.SCALE_OUT, 0, 0, 1).then(Kind.RETIRE, 4, 4_000, 9_000).with(Option.HOOKS, Option.ONE_SHOT);
+            case REMOVED_DATA_IS_SET_ASIDE -> then(Kind.OPERATOR_REMOVES, 1, 0, 5_000);
+            case NO_JOIN_WHILE_ETCD_RUNS ->
+                then(Kind.SCALE_OUT, 0, 0, 1)
+                        .then(Kind.STRAY_ETCD, 4, 3_000, 8_000, 2)
+                        .with(Option.DATA_DIRECTORY_UNKNOWN);
+            case NO_JOIN_BESIDE_OTHER_CLUSTER ->
+                then(Kind.SCALE_OUT, 0, 0, 1)
+                        .then(Kind.STRAY_ETCD, 3, 3_000, 6_000)
+                        .then(Kind.FREEZE_ETCD, 0, 5_000, 8_000, 40)
+                        .then(Kind.FREEZE_ETCD, 1, 5_000, 8_000, 40);
+            case JOINER_REMOVES_DEAD_MEMBER ->
+                then(Kind.TERMINATE, 1, 0, 5_000).alsoWithout(Guard.PERIODIC_MODE_REMOVES_DEAD_MEMBER);
+            case PERIODIC_MODE_REMOVES_DEAD_MEMBER ->
+                then(Kind.SCALE_IN, 0, 0, 1).then(Kind.TERMINATE, 1, 1, 3_000).nodes(4);
+            case ONE_JOIN_AT_A_TIME ->
+                then(Kind.SCALE_OUT, 0, 0, 1)
+                        .then(Kind.SCALE_OUT, 0, 0, 1)
+                        .then(Kind.PAUSE_MACHINE, 3, 5_000, 8_000, 20, 40)
+                        .with(Option.JOIN_AS_VOTER);
+            case QUORUM_AFTER_ADD ->
+                then(Kind.FREEZE_ETCD, 1, 0, 3_000, 35, 40)
+                        .then(Kind.SCALE_OUT, 0, 3_000, 6_000, 2)
+                        .with(Option.JOIN_AS_VOTER)
+                        .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
+            case NO_FORMING_IN_MARKED_GROUP ->
+                then(Kind.TERMINATE, 0, 20_000, 20_001)
+                        .then(Kind.TERMINATE, 0, 20_001, 20_002)
+                        .then(Kind.TERMINATE, 0, 20_002, 20_003);
+            case FORMING_CLUSTER_IS_ADOPTED -> afterLaunch(Kind.PAUSE_MACHINE, 1, 5_000, 8_000, 8, 14);
+            case NO_FORMING_WITH_UNKNOWN_PEERS ->
+                then(Kind.FREEZE_ETCD, 0, 0, 2_000, 40)
+                        .then(Kind.TERMINATE, 1, 2_000, 4_000)
+                        .then(Kind.TERMINATE, 1, 2_000, 4_000)
+                        .with(Option.ONE_SHOT)
+                        .alsoWithout(Guard.GROUP_IS_STABLE);
+            case GROUP_IS_COMPLETE, GROUP_IS_STABLE ->
+                afterLaunch(Kind.AWS_ANSWERS_IN_PART, 0, 0, 2_000, 35, 40)
+                        .alsoWithout(guard == Guard.GROUP_IS_STABLE ? Guard.GROUP_IS_COMPLETE : Guard.GROUP_IS_STABLE);
+            case ADDRESSES_ARE_UNIQUE -> afterLaunch(Kind.AWS_MIXES_ADDRESSES, 0, 0, 2_000, 35, 40);
+            case ONLY_DARK_MEMBER_IS_REMOVED ->
+                then(Kind.DETACH, 1, 0, 3_000)
+                        .then(Kind.SCALE_OUT, 0, 3_000, 4_000, 2)
+                        .alsoWithout(Guard.ISOLATED_MEMBER_STAYS);
+            case ISOLATED_MEMBER_STAYS ->
+                then(Kind.ISOLATE, 1, 0, 2_000, 150)
+                        .then(Kind.DETACH, 1, 2_000, 4_000)
+                        .lastingLong();
+            case MEMBER_OF_LIVE_INSTANCE_STAYS ->
+                then(Kind.LOSE_DISK, 1, 0, 3_000, 1, 40).with(Option.DATA_DIRECTORY_UNKNOWN);
+            case QUORUM_AFTER_REMOVAL ->
+                then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
+                        .then(Kind.INTERRUPT, 2, 3_000, 8_000)
+                        .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
+            case FOREIGN_MEMBER_STAYS ->
+                then(Kind.OPERATOR_HOST, 0, 0, 2_000, 5, 8).lastingLong();
+            case COPIED_DATA_NEVER_STARTS -> then(Kind.COPY_DISK, 1, 0, 5_000);
+            case VOTER_STAYS_UNTIL_REPLACED -> then(Kind.REFRESH, 1, 0, 5_000).with(Option.HOOKS);
+            case NEEDED_DATA_STAYS ->
+                then(Kind.POWER_CUT_AND_RETIRE, 0, 0, 5_000, 1, 40).with(Option.HOOKS);
+            case TERMINATE_HOOK_IS_EXTENDED ->
+                then(Kind.FREEZE_ETCD, 0, 0, 1, 150)
+                        .then(Kind.RETIRE, 0, 1, 5_000)
+                        .nodes(1)
+                        .with(Option.HOOKS)
+                        .lastingLong();
+            case NO_FORMING_WHILE_INSTANCE_LEAVES ->
+                then(Kind.RETIRE, 0, 0, 1).etcdKeepsCrashing().nodes(1).with(Option.HOOKS, Option.ONE_SHOT);
+            case GROUP_LOSS_IS_CONFIRMED ->
+                then(Kind.SCALE_OUT, 0, 0, 1, 2)
+                        .then(Kind.AWS_ANSWERS_IN_PART, 0, 2_000, 8_000, 30, 40)
+                        .then(Kind.REBOOT, 1, 2_000, 8_000)
+                        .nodes(5);
+            case LEARNER_HAS_CAUGHT_UP, ETCD_CHECKS_LEARNER ->
+                then(Kind.SCALE_OUT, 0, 0, 1, 2)
+                        .then(Kind.FREEZE_ETCD, 3, 6_000, 12_000, 40)
+                        .alsoWithout(
+                                guard == Guard.LEARNER_HAS_CAUGHT_UP
+                                        ? Guard.ETCD_CHECKS_LEARNER
+                                        : Guard.LEARNER_HAS_CAUGHT_UP);
+            case QUORUM_DURING_URL_CHANGE ->
+                then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
+                        .then(Kind.READDRESS, 2, 3_000, 5_000)
+                        .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
+            case ONE_NODE_ACTS -> then(Kind.SCALE_OUT, 0, 0, 1, 2);
+            case PROBE_BEFORE_CHANGE ->
+                then(Kind.PAUSE_IN_CHANGE, 1, 0, 1, 7, 13)
+                        .then(Kind.INTERRUPT, 1, 1, 2)
+                        .then(Kind.FREEZE_ETCD, 2, 500, 12_000, 40);
+            case NO_CHANGE_AFTER_PAUSE ->
+                then(Kind.PAUSE_IN_CHANGE, 1, 0, 1, 8, 40)
+                        .then(Kind.INTERRUPT, 1, 1, 2)
+                        .then(Kind.FREEZE_ETCD, 2, 500, 12_000, 40);
+            case QUORUM_AFTER_PROMOTION ->
+                then(Kind.SCALE_OUT, 0, 0, 1, 2)
+                        .then(Kind.FREEZE_ETCD, 1, 3_000, 12_000, 40)
+                        .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
+        };
+    }
+
+    /** Adds a fault. Its time, in milliseconds, and its amount are drawn from the ranges. */
+    private Mutant afterLaunch(Kind kind, int who, long from, long to, int least, int most) {
+        faults.add(random -> new Step(random.nextLong(from, to), kind, who, random.nextInt(least, most + 1)));
+        lastFault = Math.max(lastFault, to);
+        return this;
+    }
+
+    /** Adds a fault whose time counts from when the cluster has formed. */
+    private Mutant then(Kind kind, int who, long from, long to, int least, int most) {
+        return afterLaunch(kind, who, FORMED + from, FORMED + to, least, most);
+    }
+
+    private Mutant then(Kind kind, int who, long from, long to, int amount) {
+        return then(kind, who, from, to, amount, amount);
+    }
+
+    private Mutant then(Kind kind, int who, long from, long to) {
+        return then(kind, who, from, to, 1);
+    }
+
+    private Mutant etcdKeepsCrashing() {
+        for (long at = 0; at < 20_000; at += 100) {
+            then(Kind.KILL_ETCD, 0, at, at + 1);
+        }
+        return this;
+    }
+
+    /** Also switches off a second guard that prevents the same violation. */
+    private Mutant alsoWithout(Guard guard) {
+        alsoOff = Set.of(guard);
+        return this;
+    }
+
+    private Mutant with(Option... chosen) {
+        options = Set.of(chosen);
+        return this;
+    }
+
+    private Mutant lastingLong() {
+        lasting = 150_000;
+        return this;
+    }
+
+    private Mutant nodes(int count) {
+        nodes = count;
+        return this;
+    }
+}
