@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import static io.etcdaws.membership.Golden.assertDecides;
+import static io.etcdaws.membership.Decisions.assertDecides;
 
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import static io.etcdaws.membership.Golden.assertDecides;
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,11 +52,11 @@ class GroupLossTest {
 
     @Test
     void everyLostInstanceIsNamedWithWhatIsKnownOfIt() {
-        String told = Golden.told(scene().settled().decide());
-        assertTrue(told.contains("2 instances disappeared"), told);
-        assertTrue(told.contains("what happened to i-0000000b, i-0000000c"), told);
-        assertTrue(told.contains("i-0000000b is unknown to EC2 and not in the group (seen 2 times in 3.0 s)"), told);
-        assertTrue(told.contains("i-0000000c is running and not in the group (seen once)"), told);
+        String text = Decisions.explanation(scene().settled().decide());
+        assertTrue(text.contains("2 instances disappeared"), text);
+        assertTrue(text.contains("what happened to i-0000000b, i-0000000c"), text);
+        assertTrue(text.contains("i-0000000b is unknown to EC2 and not in the group (seen 2 times in 3.0 s)"), text);
+        assertTrue(text.contains("i-0000000c is running and not in the group (seen once)"), text);
     }
 
     @Test

@@ -1,12 +1,11 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.Samples;
+import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
-import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.TransferLeadership;
@@ -20,798 +19,25 @@ import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
-import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.NotServing;
-import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.Policy.JoinAs;
 import io.etcdaws.membership.Policy.Role;
-import io.etcdaws.membership.SmallWorlds.World;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Properties of every decision in every world. They are computed from the observation, without the helpers that the
- * rules use.
- */
-enum Invariants {
-    NOBODY_IS_REMOVED_WHO_SERVES_REJECTS_OR_HOLDS_DATA {
-        @Override
-        boolean holds(World world, Decision decision) {
-            // A node with a notice removes itself, and a stuck learner has no vote to lose.
-            if (decision.reason().rule() == Rule.LEAVE_CLUSTER
-                    || decision.reason().rule() == Rule.REMOVE_STUCK_LEARNER) {
-                return true;
-            }
-            return removed(decision)
-                    .map(member -> statesOf(member, world)
-                            .allMatch(state -> state instanceof NotServing
-                                    || state instanceof Silent
-                                    || (state instanceof Serving serving
-                                            && !(serving.self().equals(member.id())
-                                                    && serving.cluster().equals(basis(decision))))))
-                    .orElse(true);
-        }
-    },
-    NO_REMOVAL_LEAVES_THE_HEALTHY_BELOW_QUORUM {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return removed(decision)
-                    .map(member -> {
-                        List<Member> left = world.members().stream()
-                                .filter(other -> !other.learner() && !other.equals(member))
-                                .toList();
-                        return 2 * healthy(left, world, decision) > left.size();
-                    })
-                    .orElse(true);
-        }
-    },
-    NO_REMOVAL_WITHOUT_PROOF_THAT_THE_INSTANCE_IS_OVER {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (Set.of(Rule.REPLACE_LOST_DISK, Rule.LEAVE_CLUSTER, Rule.REMOVE_STUCK_LEARNER)
-                    .contains(decision.reason().rule())) {
-                return true;
-            }
-            return removed(decision)
-                    .map(member -> world.observation().sightings().get(member.id()))
-                    .map(sighting -> {
-                        Duration lasting = Duration.between(sighting.since(), sighting.lastRead());
-                        boolean confirmed = sighting.reads() >= 2 && lasting.toSeconds() >= 10;
-                        boolean settled = sighting.reads() >= 2 && lasting.toSeconds() >= 60;
-                        return switch (sighting.state()) {
-                            case TERMINATED, SHUTTING_DOWN -> true;
-                            case NOT_FOUND ->
-                                !sighting.inGroup() && (sighting.instance().isPresent() ? confirmed : settled);
-                            case STOPPED, STOPPING -> settled;
-                            case RUNNING, PENDING -> settled && !sighting.inGroup();
-                        };
-                    })
-                    .orElse(true);
-        }
-    },
-    NO_FOREIGN_MEMBER_IS_REMOVED {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return decision.reason().rule() == Rule.REPLACE_LOST_DISK
-                    || decision.reason().rule() == Rule.LEAVE_CLUSTER
-                    || removed(decision)
-                            .map(member -> member.name().isEmpty()
-                                    || member.name().startsWith("i-")
-                                    || Optional.ofNullable(world.observation()
-                                                    .sightings()
-                                                    .get(member.id()))
-                                            .flatMap(Sighting::instance)
-                                            .isPresent())
-                            .orElse(true);
-        }
-    },
-    ONLY_AN_EMPTY_DIRECTORY_WITHOUT_ETCD_IS_REPLACED {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return decision.reason().rule() != Rule.REPLACE_LOST_DISK
-                    || decision instanceof Wait
-                    || (world.observation().dataDirectory().isEmpty()
-                            && here(world) instanceof NotServing
-                            && removed(decision)
-                                    .filter(member -> isSelf(member, world))
-                                    .isPresent());
-        }
-    },
-    NO_ADDITION_LEAVES_THE_HEALTHY_BELOW_QUORUM {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!(change(decision) instanceof Add add) || add.learner()) {
-                return true;
-            }
-            List<Member> voters = world.members().stream().filter(Member::voter).toList();
-            boolean asked = world.policy().joinAs() == JoinAs.VOTER && voters.size() == 1;
-            return asked || 2 * healthy(voters, world, decision) > voters.size() + 1;
-        }
-    },
-    NO_PROMOTION_LEAVES_THE_HEALTHY_BELOW_QUORUM {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!(change(decision) instanceof Promote promote)) {
-                return true;
-            }
-            List<Member> voters = world.members().stream()
-                    .filter(member -> member.voter() || member.equals(promote.member()))
-                    .toList();
-            return healthy(List.of(promote.member()), world, decision) == 1
-                    && 2 * healthy(voters, world, decision) > voters.size();
-        }
-    },
-    ONLY_THIS_NODE_IS_ADDED_AND_ONLY_IF_IT_CAN_JOIN {
-        @Override
-        boolean holds(World world, Decision decision) {
-            Observation seen = world.observation();
-            return !(change(decision) instanceof Add add)
-                    || (add.peerUrl().host().equals(seen.self().address())
-                            && !seen.dataDirectory().holdsData()
-                            && (here(world) instanceof NotServing || here(world) instanceof Silent)
-                            && world.members().stream().noneMatch(member -> isSelf(member, world))
-                            && world.members().stream().allMatch(Member::started)
-                            && expected(world).stream()
-                                    .anyMatch(instance ->
-                                            instance.id().equals(seen.self().id())));
-        }
-    },
-    CHANGES_ARE_MADE_TO_THE_ONE_CLUSTER_WITH_QUORUM {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !(decision instanceof ChangeMembership change)
-                    || (serving(world).equals(Set.of(change.basis().id()))
-                            && new HashSet<>(change.basis().members()).equals(new HashSet<>(world.members())));
-        }
-    },
-    ONLY_A_NODE_THAT_IS_TOLD_OF_ITS_END_LEAVES_AND_ONLY_ITSELF {
-        @Override
-        boolean holds(World world, Decision decision) {
-            Optional<Notice.Kind> told = notice(world);
-            Optional<Member> removed = removed(decision);
-            if (decision.reason().rule() != Rule.LEAVE_CLUSTER) {
-                return decision.reason().rule() == Rule.REPLACE_LOST_DISK
-                        || removed.filter(member -> isSelf(member, world)).isEmpty();
-            }
-            boolean spare = told.filter(Notice.Kind.AT_RISK::equals).isEmpty()
-                    || healthyOfGroupWithoutSelf(world, decision)
-                            >= world.observation().group().desiredCapacity();
-            return periodic(world)
-                    && told.isPresent()
-                    && (removed.isEmpty() || (isSelf(removed.get(), world) && spare));
-        }
-
-        private long healthyOfGroupWithoutSelf(World world, Decision decision) {
-            List<Member> others = world.members().stream()
-                    .filter(member -> !member.learner() && !isSelf(member, world))
-                    .filter(member -> expected(world).stream()
-                            .anyMatch(instance -> instance.id().value().equals(member.name())
-                                    || instance.address().filter(member::isAt).isPresent()))
-                    .toList();
-            return healthy(others, world, decision);
-        }
-    },
-    A_NODE_THAT_ENDS_ONLY_LEAVES {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean ends = periodic(world)
-                    && notice(world).filter(kind -> kind != Notice.Kind.AT_RISK).isPresent();
-            boolean startsItsData = decision.reason().rule() == Rule.START_WITH_OWN_DATA
-                    && world.observation().dataDirectory().holdsData();
-            return !ends
-                    || startsItsData
-                    || (decision.reason().rule() == Rule.LEAVE_CLUSTER
-                            && file(decision).isEmpty()
-                            && !(change(decision) instanceof Add));
-        }
-    },
-    A_GROUP_THAT_IS_TAKEN_DOWN_LOSES_NO_MEMBER_THAT_LEAVES {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return world.observation().group().desiredCapacity() > 0
-                    || decision.reason().rule() != Rule.LEAVE_CLUSTER
-                    || decision instanceof CompleteLifecycle
-                    || decision instanceof Wait;
-        }
-    },
-    ONLY_LEARNERS_WITHOUT_PROGRESS_OR_IN_THE_WAY_OF_THE_GROUP_EXPIRE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return decision.reason().rule() != Rule.REMOVE_STUCK_LEARNER
-                    || affected(decision).isEmpty()
-                    || affected(decision)
-                            .filter(Member::learner)
-                            .filter(learner -> withoutProgress(learner, world) || inTheWay(learner, world))
-                            .isPresent();
-        }
-
-        private boolean withoutProgress(Member learner, World world) {
-            return !hasCaughtUp(learner, world)
-                    && Optional.ofNullable(world.observation()
-                                    .continuity()
-                                    .learnersIdleSince()
-                                    .get(learner.id()))
-                            .filter(since ->
-                                    Duration.between(since, world.observation().now())
-                                                    .toMinutes()
-                                            >= 5)
-                            .isPresent();
-        }
-    },
-    NOBODY_JOINS_WHILE_MEMBERS_OF_ANOTHER_CLUSTER_ARE_IN_THE_GROUP {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!(change(decision) instanceof Add)) {
-                return true;
-            }
-            Set<ClusterId> clusters = new HashSet<>();
-            world.observation().group().instances().stream()
-                    .flatMap(instance -> instance.address().stream())
-                    .map(world.observation().peers()::get)
-                    .forEach(state -> {
-                        if (state instanceof Serving serving) {
-                            clusters.add(serving.cluster());
-                        } else if (state instanceof HoldsData data) {
-                            clusters.add(data.cluster());
-                        }
-                    });
-            return clusters.size() == 1;
-        }
-    },
-    A_LEARNER_OUTSIDE_THE_GROUP_HOLDS_NOBODY_UP {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!Set.of(Rule.CORRECT_PEER_URL, Rule.WAIT_FOR_OTHERS, Rule.NO_CHANGE_NEEDED)
-                    .contains(decision.reason().rule())) {
-                return true;
-            }
-            List<Member> voters = world.members().stream().filter(Member::voter).toList();
-            boolean quorum = 2
-                            * voters.stream()
-                                    .filter(voter -> healthyHere(voter, world))
-                                    .count()
-                    > voters.size();
-            return !quorum
-                    || world.members().stream()
-                            .noneMatch(member -> member.learner() && !isSelf(member, world) && inTheWay(member, world));
-        }
-    },
-    THE_LEADERS_NODE_MARKS_THE_GROUP_FIRST {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean leads = here(world) instanceof Serving serving
-                    && firstLeader(world).equals(Optional.of(serving.self()))
-                    && selfIsExpected(world);
-            boolean unmarked = world.observation().group().clusterMark().isEmpty()
-                    && !world.observation().continuity().markRefused();
-            return !leads
-                    || !unmarked
-                    || !Set.of(
-                                    Rule.REMOVE_DEAD_MEMBER,
-                                    Rule.PROMOTE_LEARNER,
-                                    Rule.REMOVE_STUCK_LEARNER,
-                                    Rule.CORRECT_PEER_URL,
-                                    Rule.WAIT_FOR_OTHERS,
-                                    Rule.NO_CHANGE_NEEDED)
-                            .contains(decision.reason().rule());
-        }
-    },
-    ONLY_LEARNERS_IN_STEP_OF_EXPECTED_INSTANCES_ARE_PROMOTED {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return decision.reason().rule() != Rule.PROMOTE_LEARNER
-                    || affected(decision).isEmpty()
-                    || affected(decision)
-                            .filter(Member::learner)
-                            .filter(learner -> hasCaughtUp(learner, world))
-                            .filter(learner -> expected(world).stream()
-                                    .anyMatch(instance -> instance.id().value().equals(learner.name())))
-                            .isPresent();
-        }
-    },
-    NO_CORRECTION_LEAVES_THE_OTHERS_BELOW_QUORUM_OR_GIVES_A_VOTE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!(change(decision) instanceof Update update)) {
-                return true;
-            }
-            List<Member> voters =
-                    world.members().stream().filter(member -> !member.learner()).toList();
-            List<Member> others = voters.stream()
-                    .filter(member -> !member.equals(update.member()))
-                    .toList();
-            boolean answersThere =
-                    world.observation().peers().get(update.peerUrl().host()) instanceof Serving serving
-                            && serving.self().equals(update.member().id())
-                            && serving.cluster().equals(basis(decision));
-            // With one or two voters the others are not a quorum, so only the host may change.
-            boolean allServe = voters.size() <= 2 && serving(voters, world, decision) == voters.size();
-            return !update.member().learner()
-                    && answersThere
-                    && (allServe || 2 * serving(others, world, decision) > voters.size());
-        }
-
-        /** Members keep their open connections, so their listed address does not matter. */
-        private long serving(List<Member> members, World world, Decision decision) {
-            return members.stream()
-                    .filter(member -> healthy(List.of(member), world, decision) == 1)
-                    .count();
-        }
-    },
-    PERIODIC_CHANGES_ARE_MADE_IN_TURN_BY_NODES_THAT_THE_GROUP_EXPECTS {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean periodic = periodic(world)
-                    && world.observation().continuity().settled()
-                    && world.members().stream().anyMatch(member -> isSelf(member, world) && member.started())
-                    && here(world) instanceof Serving;
-            if (!periodic || decision.reason().rule() == Rule.LEAVE_CLUSTER) {
-                return true;
-            }
-            if (decision instanceof WriteMark) {
-                return selfIsExpected(world)
-                        && ((here(world) instanceof Serving serving && serving.leads())
-                                || (world.observation().group().clusterMark().isEmpty()
-                                        && patient(
-                                                world.observation().continuity().unmarkedSince(),
-                                                world,
-                                                firstLeader(world))));
-            }
-            return !(decision instanceof ChangeMembership change)
-                    || (selfIsExpected(world)
-                            && ((here(world) instanceof Serving serving && serving.leads())
-                                    || takesOver(world, change)));
-        }
-
-        private boolean takesOver(World world, ChangeMembership change) {
-            Optional<Instant> since = world.observation()
-                    .continuity()
-                    .overdue()
-                    .filter(overdue -> overdue.change().equals(change.change()))
-                    .map(Continuity.Overdue::since);
-            return patient(since, world, change.basis().leader());
-        }
-
-        /** Whether all nodes ranked before this one have had their turn. */
-        private boolean patient(Optional<Instant> since, World world, Optional<MemberId> leader) {
-            long before = world.members().stream()
-                    .filter(member -> healthyHere(member, world))
-                    .filter(member -> hasExpectedInstance(member, world))
-                    .filter(member -> leader.filter(member.id()::equals).isPresent() || isBefore(member, world))
-                    .count();
-            return before == 0
-                    || since.filter(due ->
-                                    Duration.between(due, world.observation().now())
-                                                    .toSeconds()
-                                            >= 10 * before)
-                            .isPresent();
-        }
-
-        private boolean hasExpectedInstance(Member member, World world) {
-            return expected(world).stream().anyMatch(instance -> isOf(member, instance));
-        }
-
-        private boolean isOf(Member member, Instance instance) {
-            return member.name().equals(instance.id().value())
-                    || (!member.name().startsWith("i-")
-                            && member.peerUrls().stream().anyMatch(url -> instance.isAt(url.host())));
-        }
-
-        private boolean isBefore(Member member, World world) {
-            Member self = world.members().stream()
-                    .filter(other -> isSelf(other, world))
-                    .findFirst()
-                    .orElseThrow();
-            return self.learner()
-                    ? !member.learner() || member.id().compareTo(self.id()) < 0
-                    : !member.learner() && member.id().compareTo(self.id()) < 0;
-        }
-    },
-    WHAT_HAS_CONVERGED_IS_LEFT_ALONE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !(decision instanceof ChangeMembership || decision instanceof LeaveToOther)
-                    || decision.reason().rule() == Rule.LEAVE_CLUSTER
-                    || !converged(world);
-        }
-    },
-    CONVERGED_MEANS_THAT_THE_VOTERS_ARE_HEALTHY_AND_ALL_EXPECTED_ARE_MEMBERS {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !(decision instanceof Converged)
-                    || (world.members().stream().filter(Member::voter).allMatch(member -> healthyHere(member, world))
-                            && expected(world).stream().allMatch(instance -> listed(instance, world)));
-        }
-    },
-    NOTHING_IS_DONE_ON_A_LOSS_THAT_IS_NOT_CONFIRMED {
-        @Override
-        boolean holds(World world, Decision decision) {
-            Continuity known = world.observation().continuity();
-            return known.lost().isEmpty()
-                    || !known.settled()
-                    || (decision instanceof Wait wait && wait.reason().rule() == Rule.CONFIRM_GROUP_LOSS)
-                    || (decision instanceof Refuse refuse && refuse.reason().rule() == Rule.SEVERAL_CLUSTERS);
-        }
-    },
-    A_MARK_IS_OVERWRITTEN_ONLY_AT_THE_OPERATORS_WORD {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !(decision instanceof WriteMark write)
-                    || replacesWhatWasGivenUp(write, world)
-                    || (serving(world).stream()
-                                    .map(ClusterId::toString)
-                                    .toList()
-                                    .equals(List.of(write.mark().cluster()))
-                            && (world.observation().group().clusterMark().isEmpty()
-                                    || (world.policy().givenUp().isPresent()
-                                            && world.members().stream()
-                                                    .filter(Member::voter)
-                                                    .allMatch(member -> healthyHere(member, world)))));
-        }
-    },
-    LEADERSHIP_IS_TRANSFERRED_ONLY_BY_A_LEADER_THAT_MAY_END_AND_TO_A_HEALTHY_VOTER {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !(decision instanceof TransferLeadership move)
-                    || (periodic(world)
-                            && notice(world).isPresent()
-                            && (notice(world).get() != Notice.Kind.AT_RISK
-                                    || !world.observation().continuity().transferred())
-                            && here(world) instanceof Serving serving
-                            && serving.leads()
-                            && move.to().voter()
-                            && !isSelf(move.to(), world)
-                            && healthyHere(move.to(), world));
-        }
-    },
-    A_TRANSITION_IS_COMPLETED_ONLY_WHERE_A_HOOK_HOLDS_THIS_INSTANCE_AND_ITS_MEMBER_IS_AS_IT_SHOULD_BE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (decision instanceof HoldLifecycle) {
-                return lifecycle(world).equals("Terminating:Wait")
-                        && notice(world).isPresent();
-            }
-            if (!(decision instanceof CompleteLifecycle complete)) {
-                return true;
-            }
-            boolean member = world.members().stream().anyMatch(listed -> isSelf(listed, world));
-            boolean healthyVoter = world.members().stream()
-                    .anyMatch(listed -> isSelf(listed, world) && listed.voter() && healthyHere(listed, world));
-            return complete.transition() == Transition.LAUNCHING
-                    ? (lifecycle(world).equals("Pending:Wait") && healthyVoter)
-                            || (lifecycle(world).equals("Warmed:Pending:Wait")
-                                    && !world.observation().dataDirectory().holdsData())
-                    : lifecycle(world).equals("Terminating:Wait")
-                            && notice(world).isPresent()
-                            && (world.observation().group().desiredCapacity() == 0
-                                    || serving(world).isEmpty()
-                                    || !member);
-        }
-
-        private String lifecycle(World world) {
-            Observation seen = world.observation();
-            return seen.group()
-                    .find(seen.self().id())
-                    .flatMap(Instance::lifecycle)
-                    .map(LifecycleState::apiName)
-                    .orElse("");
-        }
-    },
-    ONLY_THE_PERIODIC_MODE_KEEPS_A_CLUSTER_UP {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean oneShot = decision instanceof WritePeersFile
-                    || decision instanceof KeepPeersFile
-                    || decision instanceof ChangeMembership
-                    || decision instanceof Wait
-                    || decision instanceof Refuse;
-            return periodic(world)
-                    || (oneShot && !PERIODIC_ONLY.contains(decision.reason().rule()))
-                    || decision instanceof SetAside
-                    || (decision instanceof WriteMark write && replacesWhatWasGivenUp(write, world));
-        }
-    },
-    BEFORE_IT_HAS_SETTLED_A_NODE_DECIDES_AS_THE_ONE_SHOT_MODE_DOES {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (!periodic(world)
-                    || world.observation().continuity().settled()
-                    || notice(world).isPresent()) {
-                return true;
-            }
-            Decision once = Decider.decide(world.observation(), oneShot(world.policy()));
-            // Periodic mode joins differently: as a learner, and without promoting another.
-            boolean joins = once.reason().rule() == Rule.JOIN_CLUSTER;
-            // It also completes the launch of a warm pool instance.
-            if (decision instanceof CompleteLifecycle && decision.reason().rule() == Rule.COMPLETE_LAUNCH) {
-                return !selfIsExpected(world);
-            }
-            return joins ? decision.reason().rule() == Rule.JOIN_CLUSTER : once.equals(decision);
-        }
-
-        private Policy oneShot(Policy policy) {
-            return Samples.policy(
-                    policy.role(), policy.joinAs(), policy.removeAfter(), policy.givenUp(), Optional.empty());
-        }
-    },
-    A_JOINING_NODE_OF_THE_PERIODIC_MODE_PROMOTES_NOBODY_AND_ASKS_FOR_NO_VOTE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !periodic(world)
-                    || decision.reason().rule() != Rule.JOIN_CLUSTER
-                    || (!(change(decision) instanceof Promote)
-                            && (!(change(decision) instanceof Add add) || add.learner() || !oneTellsTheVersion(world)));
-        }
-
-        private boolean oneTellsTheVersion(World world) {
-            return world.members().stream().filter(Member::voter).anyMatch(member -> healthyHere(member, world));
-        }
-    },
-    TWO_CLUSTERS_WITH_QUORUM_ARE_REFUSED_OR_WHO_ENDS_STAYS_FOR_THEM {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean ends = periodic(world)
-                    && notice(world).filter(kind -> kind != Notice.Kind.AT_RISK).isPresent();
-            boolean takenDown = world.observation().group().desiredCapacity() == 0;
-            boolean startsItsData = decision.reason().rule() == Rule.START_WITH_OWN_DATA
-                    && world.observation().dataDirectory().holdsData();
-            return startsItsData
-                    || (ends
-                            ? takenDown
-                                    || decision instanceof HoldLifecycle
-                                    || (decision instanceof Wait wait && wait.until() == Until.SAFE)
-                            : decision instanceof Refuse)
-                    || serving(world).size() < 2;
-        }
-    },
-    WHOEVER_HAS_SEEN_A_CLUSTER_FORMS_NO_OTHER {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean givenUp = world.policy().givenUp().filter("c1"::equals).isPresent();
-            return givenUp
-                    || !forms(decision)
-                    || !forms(Decider.decide(
-                            world.observation()
-                                    .with(havingSeenOne(world.observation().continuity())),
-                            world.policy()));
-        }
-
-        private boolean forms(Decision decision) {
-            return decision.reason().rule() == Rule.FORM_NEW_CLUSTER && decision instanceof WritePeersFile;
-        }
-
-        private Continuity havingSeenOne(Continuity known) {
-            return new Continuity(
-                    known.settled(),
-                    Optional.of(new ClusterId(0xc1)),
-                    known.notice(),
-                    known.noticedAt(),
-                    known.lost(),
-                    known.learnersIdleSince(),
-                    known.overdue(),
-                    known.unmarkedSince(),
-                    known.markRefused(),
-                    known.lifecycleHandled(),
-                    known.transferred());
-        }
-    },
-    NEW_IS_WRITTEN_ONLY_BY_MEMBERS_OR_WHERE_NO_CLUSTER_CAN_BE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (file(decision).filter(file -> file.state() == State.NEW).isEmpty()) {
-                return true;
-            }
-            Collection<PeerState> seen = world.observation().peers().values();
-            boolean clusterKnown =
-                    seen.stream().anyMatch(state -> state instanceof Serving || state instanceof HoldsData);
-            if (clusterKnown) {
-                return world.members().stream().anyMatch(member -> isSelf(member, world));
-            }
-            return mayForm(world) && (adopted(world, decision) || complete(world));
-        }
-
-        private boolean mayForm(World world) {
-            boolean marked = world.observation().group().clusterMark().isPresent()
-                    && !world.policy().givenUp().isPresent();
-            return !world.observation().dataDirectory().holdsData() && !marked;
-        }
-
-        private boolean adopted(World world, Decision decision) {
-            return world.observation().peers().values().stream()
-                    .anyMatch(state -> state instanceof PeerState.Forming forming
-                            && urls(forming.members()).equals(urls(decision))
-                            && forming.members().stream()
-                                    .anyMatch(member -> member.isAt(
-                                            world.observation().self().address())));
-        }
-
-        private boolean complete(World world) {
-            Observation seen = world.observation();
-            return expected(world).size() >= seen.group().desiredCapacity()
-                    && seen.groupScans() >= 2
-                    && Duration.between(seen.groupUnchangedSince(), seen.groupScannedAt())
-                                    .toSeconds()
-                            >= 5
-                    && expected(world).stream()
-                            .allMatch(instance ->
-                                    instance.address().map(seen.peers()::get).orElseGet(() -> new Silent(""))
-                                            instanceof NotServing)
-                    && seen.peers().values().stream().noneMatch(PeerState.Forming.class::isInstance);
-        }
-    },
-    ALL_NODES_THAT_SEE_THE_SAME_GROUP_FORM_THE_SAME_LIST {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean forms = decision.reason().rule() == Rule.FORM_NEW_CLUSTER
-                    && decision instanceof WritePeersFile
-                    && world.observation().peers().values().stream().noneMatch(PeerState.Forming.class::isInstance);
-            if (!forms) {
-                return true;
-            }
-            Set<String> ofGroup = expected(world).stream()
-                    .map(instance -> instance.id() + "=http://"
-                            + instance.address().map(Address::inUrl).orElse("?") + ":2380")
-                    .collect(Collectors.toSet());
-            return entries(decision)
-                    .map(Entry::toString)
-                    .collect(Collectors.toSet())
-                    .equals(ofGroup);
-        }
-    },
-    MEMBERS_THAT_LOST_UNSEEN_DATA_CANNOT_FORM_A_CLUSTER_OF_THE_LIST {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean member = decision.reason().rule() == Rule.CONTINUE_AS_MEMBER
-                    && world.observation().dataDirectory().isUnknown();
-            long voters = world.members().stream().filter(Member::voter).count();
-            long mayBeDown = world.members().size() - (voters / 2 + 1);
-            return !member
-                    || urls(decision).equals(urls(world.members()))
-                    || 2 * mayBeDown <= urls(decision).size();
-        }
-    },
-    EXISTING_LISTS_EXACTLY_THE_MEMBERS {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean joins = decision.reason().rule() == Rule.START_AS_ADDED_MEMBER
-                    && file(decision).isPresent();
-            return !joins || urls(decision).equals(urls(world.members()));
-        }
-    },
-    EVERY_LIST_HOLDS_THIS_NODE_AND_EACH_NAME_AND_URL_ONCE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            Optional<InitialCluster> file = file(decision);
-            if (file.isEmpty()) {
-                return true;
-            }
-            boolean unique = entries(decision).map(Entry::name).distinct().count()
-                            == entries(decision).count()
-                    && urls(decision).size() == entries(decision).count();
-            String self = world.observation().self().id().value();
-            String url = "http://" + world.observation().self().address().inUrl() + ":2380";
-            return unique
-                    && file.get().name().equals(self)
-                    && (file.get().proxy() || entries(decision).anyMatch(entry -> entry.equals(new Entry(self, url))));
-        }
-    },
-    A_PROXY_CHANGES_NOTHING_AND_WRITES_NO_MEMBER_FILE {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean proxy = world.policy().role() == Role.PROXY;
-            boolean proxyFile =
-                    decision instanceof WritePeersFile write && write.content().proxy();
-            return proxy ? proxyFile || decision instanceof Wait || decision instanceof Refuse : !proxyFile;
-        }
-    },
-    DATA_ARE_RESTARTED_ON_AND_NEVER_OVERWRITTEN {
-        @Override
-        boolean holds(World world, Decision decision) {
-            boolean data = world.observation().dataDirectory().holdsData();
-            return data
-                    ? decision.reason().rule() != Rule.FORM_NEW_CLUSTER && !(change(decision) instanceof Add)
-                    : !(decision instanceof KeepPeersFile);
-        }
-    },
-    A_WAIT_SAYS_FOR_WHAT_AND_HOW_OUT_OF_IT {
-        @Override
-        boolean holds(World world, Decision decision) {
-            if (decision.reason().why().isBlank()) {
-                return false;
-            }
-            if (decision instanceof Wait wait) {
-                return !wait.waitingFor().isBlank()
-                        && (wait.until() != Until.SAFE || !wait.wayOut().isBlank());
-            }
-            if (decision instanceof HoldLifecycle hold) {
-                return !hold.waitingFor().isBlank() && !hold.wayOut().isBlank();
-            }
-            return !(decision instanceof Refuse refuse) || !refuse.wayOut().isBlank();
-        }
-    },
-    A_WAIT_FOR_TIME_ENDS_WITH_TIME {
-        private static final Duration LATER = Duration.ofMinutes(5);
-
-        @Override
-        boolean holds(World world, Decision decision) {
-            return !waitsForTime(decision) || !waitsForTime(Decider.decide(later(world.observation()), world.policy()));
-        }
-
-        private boolean waitsForTime(Decision decision) {
-            return decision instanceof Wait wait && wait.until() == Until.TIME_PASSES;
-        }
-
-        private Observation later(Observation seen) {
-            Map<MemberId, Sighting> again = new HashMap<>();
-            seen.sightings().forEach((id, one) -> again.put(id, later(one)));
-            Map<InstanceId, Sighting> lost = new HashMap<>();
-            seen.continuity().lost().forEach((id, one) -> lost.put(id, later(one)));
-            return new Observation(
-                    seen.now().plus(LATER),
-                    seen.self(),
-                    seen.group(),
-                    seen.groupUnchangedSince(),
-                    seen.groupScannedAt().plus(LATER),
-                    seen.groupScans() + 9,
-                    seen.dataDirectory(),
-                    seen.peersFile(),
-                    seen.peers(),
-                    again,
-                    new Continuity(
-                            seen.continuity().settled(),
-                            seen.continuity().clusterSeen(),
-                            seen.continuity().notice(),
-                            seen.continuity().noticedAt(),
-                            lost,
-                            seen.continuity().learnersIdleSince(),
-                            seen.continuity().overdue(),
-                            seen.continuity().unmarkedSince(),
-                            seen.continuity().markRefused(),
-                            seen.continuity().lifecycleHandled(),
-                            seen.continuity().transferred()));
-        }
-
-        private Sighting later(Sighting one) {
-            return new Sighting(
-                    one.instance(),
-                    one.state(),
-                    one.inGroup(),
-                    one.since(),
-                    one.lastRead().plus(LATER),
-                    one.reads() + 9);
-        }
-    },
-    THE_SAME_OBSERVATION_GIVES_THE_SAME_DECISION {
-        @Override
-        boolean holds(World world, Decision decision) {
-            Observation seen = world.observation();
-            if (seen.peers().size() > 3) {
-                return true; // two other nodes are enough to test the order
-            }
-            List<Map.Entry<Address, PeerState>> reversed =
-                    new ArrayList<>(seen.peers().entrySet());
-            Collections.reverse(reversed);
-            Map<Address, PeerState> peers = new LinkedHashMap<>();
-            reversed.forEach(entry -> peers.put(entry.getKey(), entry.getValue()));
-            return Decider.decide(seen.with(peers), world.policy()).equals(decision);
-        }
-    };
-
+/** What must hold for every decision in every {@link World}. Nothing here may use the helpers of the rules. */
+final class Invariants {
+    private static final Set<Rule> AFTER_MARKING = EnumSet.range(Rule.REMOVE_DEAD_MEMBER, Rule.NO_CHANGE_NEEDED);
+    private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
     private static final Set<Rule> PERIODIC_ONLY = Set.of(
             Rule.LEAVE_CLUSTER,
             Rule.CONFIRM_GROUP_LOSS,
@@ -823,195 +49,410 @@ enum Invariants {
             Rule.WAIT_FOR_OTHERS,
             Rule.NO_CHANGE_NEEDED);
 
-    abstract boolean holds(World world, Decision decision);
+    private final World world;
+    private final Observation seen;
+    private final Policy policy;
+    private final Decision decision;
+    private final Rule rule;
+    private final Optional<Member> own;
+    private final PeerState ownEtcd;
+    private final Optional<Notice.Kind> notice;
+    private final boolean periodic;
+    private final boolean hasData;
+    private final List<String> broken = new ArrayList<>();
 
-    private static Optional<InitialCluster> file(Decision decision) {
-        return Golden.content(decision);
+    private Invariants(World world, Decision decision) {
+        this.world = world;
+        this.seen = world.seen;
+        this.policy = world.policy;
+        this.decision = decision;
+        this.rule = decision.reason().rule();
+        this.own = world.members.stream().filter(world::isSelf).findFirst();
+        this.ownEtcd = world.etcdAt(seen.self().address());
+        this.notice = seen.continuity().notice().map(Notice::kind);
+        this.periodic = policy.periodic().isPresent();
+        this.hasData = seen.dataDirectory().holdsData();
     }
 
-    private static boolean replacesWhatWasGivenUp(WriteMark write, World world) {
-        return world.policy()
-                .givenUp()
-                .filter(write.mark().replaced()::contains)
-                .isPresent();
+    /** The invariants that the decision breaks. */
+    static List<String> brokenBy(Decision decision, World world) {
+        Invariants all = new Invariants(world, decision);
+        all.checkChanges();
+        all.checkLearners();
+        all.checkTurns();
+        all.checkLeaving();
+        all.checkHooks();
+        all.checkMark();
+        all.checkData();
+        all.checkPeersFile();
+        all.checkForming();
+        all.checkModes();
+        all.checkWaits();
+        all.checkDeterminism();
+        return all.broken;
     }
 
-    private static boolean periodic(World world) {
-        return world.policy().periodic().isPresent();
-    }
-
-    private static Optional<Notice.Kind> notice(World world) {
-        return world.observation().continuity().notice().map(Notice::kind);
-    }
-
-    private static Optional<MemberId> firstLeader(World world) {
-        return world.observation().peers().values().stream()
-                .filter(state -> state instanceof Serving serving && serving.leads())
-                .map(state -> ((Serving) state).self())
-                .min(Comparator.naturalOrder());
-    }
-
-    private static boolean selfIsExpected(World world) {
-        return expected(world).stream()
-                .anyMatch(instance ->
-                        instance.id().equals(world.observation().self().id()));
-    }
-
-    private static boolean listed(Instance instance, World world) {
-        return world.members().stream()
-                .anyMatch(member -> member.name().equals(instance.id().value())
-                        || instance.address().filter(member::isAt).isPresent());
-    }
-
-    /** Whether each member is a healthy voter on an expected instance, and each expected instance has a member. */
-    private static boolean converged(World world) {
-        return serving(world).size() == 1
-                && world.members().stream().allMatch(member -> member.voter() && healthyHere(member, world))
-                && expected(world).stream().allMatch(instance -> listed(instance, world))
-                && world.members().size() == expected(world).size();
-    }
-
-    /** Whether the member is healthy in the only cluster that has quorum. */
-    private static boolean healthyHere(Member member, World world) {
-        return statesOf(member, world)
-                .anyMatch(state -> state instanceof Serving serving
-                        && serving.healthy()
-                        && serving.self().equals(member.id())
-                        && serving(world).equals(Set.of(serving.cluster())));
-    }
-
-    /** Whether the learner's instance has long been outside the group, while an expected instance has no member. */
-    private static boolean inTheWay(Member learner, World world) {
-        Sighting sighting = world.observation().sightings().get(learner.id());
-        return sighting != null
-                && sighting.instance().isPresent()
-                && !sighting.inGroup()
-                && sighting.reads() >= 2
-                && Duration.between(sighting.since(), sighting.lastRead()).toSeconds() >= 60
-                && !expected(world).stream().allMatch(instance -> listed(instance, world));
-    }
-
-    private static boolean hasCaughtUp(Member learner, World world) {
-        long leader = world.observation().peers().values().stream()
-                .filter(state -> state instanceof Serving serving && serving.leads())
-                .mapToLong(state -> ((Serving) state).index())
-                .max()
-                .orElse(Long.MAX_VALUE);
-        return statesOf(learner, world)
-                .anyMatch(state -> state instanceof Serving serving
-                        && serving.healthy()
-                        && serving.self().equals(learner.id())
-                        && serving.index() >= leader - 1_000);
-    }
-
-    /** The member that this node or another will remove or promote. */
-    private static Optional<Member> affected(Decision decision) {
-        Optional<MembershipChange> change =
-                decision instanceof LeaveToOther left ? Optional.of(left.change()) : changed(decision);
-        return change.flatMap(one -> one instanceof Remove remove
-                ? Optional.of(remove.member())
-                : one instanceof Promote promote ? Optional.of(promote.member()) : Optional.empty());
-    }
-
-    private static Stream<Entry> entries(Decision decision) {
-        return file(decision).stream().flatMap(file -> file.entries().stream());
-    }
-
-    private static Set<String> urls(Decision decision) {
-        return entries(decision).map(Entry::peerUrl).collect(Collectors.toSet());
-    }
-
-    private static Set<String> urls(List<Member> members) {
-        return members.stream()
-                .flatMap(member -> member.peerUrls().stream())
-                .map(PeerUrl::text)
-                .collect(Collectors.toSet());
-    }
-
-    private static Optional<MembershipChange> changed(Decision decision) {
-        return decision instanceof ChangeMembership change ? Optional.of(change.change()) : Optional.empty();
-    }
-
-    /** The change, or a placeholder if there is none. */
-    private static Object change(Decision decision) {
-        return changed(decision).<Object>map(change -> change).orElse("none");
-    }
-
-    private static Optional<Member> removed(Decision decision) {
-        return changed(decision)
-                .filter(Remove.class::isInstance)
-                .map(Remove.class::cast)
-                .map(Remove::member);
-    }
-
-    private static ClusterId basis(Decision decision) {
-        return decision instanceof ChangeMembership change ? change.basis().id() : new ClusterId(0);
-    }
-
-    private static Stream<PeerState> statesOf(Member member, World world) {
-        return member.peerUrls().stream()
-                .map(url -> world.observation().peers().getOrDefault(url.host(), new Rejected("not asked")));
-    }
-
-    private static PeerState here(World world) {
-        Address self = world.observation().self().address();
-        return world.observation().peers().getOrDefault(self, new Rejected("not asked"));
-    }
-
-    private static boolean isSelf(Member member, World world) {
-        Node self = world.observation().self();
-        boolean otherInstance = member.name().startsWith("i-")
-                && !member.name().equals(self.id().value());
-        return member.isAt(self.address()) && !otherInstance;
-    }
-
-    /** Counts the healthy members. A sole member may serve at an address other than its listed one. */
-    private static long healthy(List<Member> members, World world, Decision decision) {
-        return members.stream()
-                .filter(member -> (members.size() == 1
-                                ? world.observation().peers().values().stream()
-                                : statesOf(member, world))
-                        .anyMatch(state -> state instanceof Serving serving
-                                && serving.healthy()
-                                && serving.self().equals(member.id())
-                                && serving.cluster().equals(basis(decision))))
-                .count();
-    }
-
-    /** The clusters with quorum that answer at an address of the group. Other clusters are foreign. */
-    private static Set<ClusterId> serving(World world) {
-        Observation seen = world.observation();
-        Set<Address> ours = seen.group().instances().stream()
-                .flatMap(instance -> instance.address().stream())
-                .collect(Collectors.toSet());
-        ours.add(seen.self().address());
-        Set<ClusterId> answering = seen.peers().entrySet().stream()
-                .filter(peer -> ours.contains(peer.getKey()))
-                .flatMap(peer -> cluster(peer.getValue()).stream())
-                .collect(Collectors.toSet());
-        return seen.peers().values().stream()
-                .filter(Serving.class::isInstance)
-                .map(Serving.class::cast)
-                .filter(Serving::healthy)
-                .map(Serving::cluster)
-                .filter(answering::contains)
-                .collect(Collectors.toSet());
-    }
-
-    private static Optional<ClusterId> cluster(PeerState state) {
-        if (state instanceof Serving serving) {
-            return Optional.of(serving.cluster());
+    private void require(String invariant, boolean holds) {
+        if (!holds) {
+            broken.add(invariant);
         }
-        return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static List<Instance> expected(World world) {
-        Set<String> leavingOrNotYet = Set.of("Terminating:Wait", "Warmed:Running", "Warmed:Pending:Wait");
-        return world.observation().group().instances().stream()
-                .filter(instance -> instance.state() != InstanceState.TERMINATED)
-                .filter(instance -> instance.lifecycle()
-                        .filter(state -> !leavingOrNotYet.contains(state.apiName()))
-                        .isPresent())
-                .toList();
+    private void checkChanges() {
+        if (decision instanceof ChangeMembership made) {
+            ClusterId cluster = made.basis().id();
+            boolean sameList = Set.copyOf(made.basis().members()).equals(Set.copyOf(world.members));
+            require("only the one cluster with quorum changes", world.withQuorum.equals(Set.of(cluster)) && sameList);
+            made(Remove.class).ifPresent(remove -> checkRemoval(remove.member(), cluster));
+            made(Add.class).ifPresent(add -> checkAddition(add, cluster));
+            made(Promote.class).ifPresent(promote -> checkPromotion(promote.member(), cluster));
+            made(Update.class).ifPresent(update -> checkUpdate(update, cluster));
+        }
+        if (due(MembershipChange.class).isPresent() && rule != Rule.LEAVE_CLUSTER) {
+            require("a cluster that has converged is left alone", !world.hasConverged());
+        }
+        if (decision instanceof Converged) {
+            require(
+                    "converged means healthy and complete",
+                    world.allVotersAreHealthy() && world.allExpectedAreListed());
+        }
+    }
+
+    private void checkRemoval(Member member, ClusterId cluster) {
+        List<Member> left = world.members(other -> other.voter() && !other.equals(member));
+        require("a removal leaves a healthy quorum", 2 * world.countHealthy(left, cluster) > left.size());
+        if (rule == Rule.LEAVE_CLUSTER) {
+            List<Member> others = world.members(it -> it.voter() && !world.isSelf(it) && world.isExpected(it));
+            boolean spare = world.countHealthy(others, cluster) >= seen.group().desiredCapacity();
+            require("a leaving node removes only itself", world.isSelf(member));
+            require("an at-risk node leaves only if it is spare", !isAtRisk() || spare);
+            return;
+        }
+        if (rule != Rule.REPLACE_LOST_DISK) {
+            require("a node that stays does not remove itself", !world.isSelf(member));
+            require("no foreign member is removed", !world.isForeign(member));
+        }
+        // A stuck learner has no vote to lose.
+        if (rule != Rule.REMOVE_STUCK_LEARNER) {
+            boolean dark = world.etcdOf(member)
+                    .allMatch(it -> it instanceof Serving ? !World.servesAs(it, member, cluster) : isDark(it));
+            require("no member is removed that serves, rejects or holds data", dark);
+            require("a removal needs proof from EC2", rule == Rule.REPLACE_LOST_DISK || world.isProvenGone(member));
+        }
+    }
+
+    private void checkAddition(Add add, ClusterId cluster) {
+        boolean self = add.peerUrl().host().equals(seen.self().address());
+        require("only this node is added, and only if it is expected", self && isExpected());
+        require("only a node without data, etcd and member is added", !hasData && isDark(ownEtcd) && own.isEmpty());
+        require("one node joins at a time", world.members.stream().allMatch(Member::started));
+        require("no node joins beside another cluster", world.clustersInGroup().size() == 1);
+        if (!add.learner()) {
+            boolean outageAccepted = policy.joinAs() == JoinAs.VOTER && world.voters.size() == 1;
+            boolean quorum = 2 * world.countHealthy(world.voters, cluster) > world.voters.size() + 1;
+            require("an addition leaves a healthy quorum", quorum || outageAccepted);
+            boolean versionKnown = world.voters.stream().anyMatch(world::isHealthy);
+            require("periodic mode joins as a learner", !(periodic && rule == Rule.JOIN_CLUSTER && versionKnown));
+        }
+    }
+
+    private void checkPromotion(Member learner, ClusterId cluster) {
+        List<Member> voters = world.members(member -> member.voter() || member.equals(learner));
+        require("only a healthy learner is promoted", world.countHealthy(List.of(learner), cluster) == 1);
+        require("a promotion leaves a healthy quorum", 2 * world.countHealthy(voters, cluster) > voters.size());
+        require("in periodic mode, a joining node promotes nobody", !(periodic && rule == Rule.JOIN_CLUSTER));
+    }
+
+    /** Members keep their open connections, so their listed address does not matter. */
+    private void checkUpdate(Update update, ClusterId cluster) {
+        PeerState there = world.etcdAt(update.peerUrl().host());
+        require("a member answers at its new URL", World.servesAs(there, update.member(), cluster));
+        require("a new URL gives no learner a vote", !update.member().learner());
+        int voters = world.voters.size();
+        List<Member> others = world.members(member -> member.voter() && !member.equals(update.member()));
+        // With one or two voters the others are not a quorum, so only the host may change.
+        boolean allServe = voters <= 2 && world.countHealthyAnywhere(world.voters, cluster) == voters;
+        boolean quorum = 2 * world.countHealthyAnywhere(others, cluster) > voters;
+        require("a new URL leaves a healthy quorum", allServe || quorum);
+    }
+
+    private void checkLearners() {
+        Member changed = due(Remove.class)
+                .map(Remove::member)
+                .or(() -> due(Promote.class).map(Promote::member))
+                .orElse(null);
+        if (changed != null && rule == Rule.REMOVE_STUCK_LEARNER) {
+            boolean stuck = world.isStuck(changed) || world.blocksJoining(changed);
+            require("only stuck or blocking learners are removed", changed.learner() && stuck);
+        }
+        if (changed != null && rule == Rule.PROMOTE_LEARNER) {
+            boolean ready = world.hasCaughtUp(changed) && world.isExpected(changed.name());
+            require("only expected, up-to-date learners are promoted", changed.learner() && ready);
+        }
+        if (AFTER_LEARNERS.contains(rule)) {
+            boolean quorum = 2 * world.voters.stream().filter(world::isHealthy).count() > world.voters.size();
+            List<Member> blocking = world.members(it -> it.learner() && !world.isSelf(it) && world.blocksJoining(it));
+            require("a learner outside the group blocks nobody", !quorum || blocking.isEmpty());
+        }
+    }
+
+    private void checkTurns() {
+        Continuity known = seen.continuity();
+        boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
+        if (!periodic || !known.settled() || !serves || rule == Rule.LEAVE_CLUSTER) {
+            return;
+        }
+        if (decision instanceof WriteMark) {
+            boolean takesOver = !isMarked() && world.isTurnOf(own.get(), world.firstLeader(), known.unmarkedSince());
+            require("expected nodes mark the group in turn", isExpected() && (leads() || takesOver));
+        }
+        if (decision instanceof ChangeMembership made) {
+            Optional<Overdue> overdue = known.overdue().filter(it -> it.change().equals(made.change()));
+            boolean takesOver = world.isTurnOf(own.get(), made.basis().leader(), overdue.map(Overdue::since));
+            require("expected nodes make changes in turn", isExpected() && (leads() || takesOver));
+        }
+    }
+
+    private void checkLeaving() {
+        if (rule == Rule.LEAVE_CLUSTER) {
+            require("only a node with a notice leaves", periodic && notice.isPresent());
+            boolean changesNothing = decision instanceof CompleteLifecycle || decision instanceof Wait;
+            require("a group that is scaled to zero keeps its members", !isScaledToZero() || changesNothing);
+        }
+        if (isTerminating() && !startsOwnData()) {
+            boolean joins =
+                    Decisions.content(decision).isPresent() || made(Add.class).isPresent();
+            require("a terminating node only leaves", rule == Rule.LEAVE_CLUSTER && !joins);
+        }
+        if (decision instanceof TransferLeadership transfer) {
+            Member next = transfer.to();
+            boolean again = seen.continuity().transferred();
+            require("only a leader with a notice transfers the leadership", periodic && notice.isPresent() && leads());
+            require("an at-risk node transfers the leadership once", !(isAtRisk() && again));
+            require("another healthy voter leads next", next.voter() && !world.isSelf(next) && world.isHealthy(next));
+        }
+    }
+
+    private void checkHooks() {
+        String lifecycle = world.ownLifecycle();
+        boolean atTerminateHook = lifecycle.equals("Terminating:Wait") && notice.isPresent();
+        if (decision instanceof HoldLifecycle) {
+            require("only a terminate hook is extended", atTerminateHook);
+        } else if (decision instanceof CompleteLifecycle complete && complete.transition() == Transition.LAUNCHING) {
+            boolean healthyVoter =
+                    own.filter(Member::voter).filter(world::isHealthy).isPresent();
+            boolean ready = lifecycle.equals("Pending:Wait") && healthyVoter;
+            boolean warm = lifecycle.equals("Warmed:Pending:Wait") && !hasData;
+            require("only a healthy voter or a new warm instance completes its launch", ready || warm);
+        } else if (decision instanceof CompleteLifecycle) {
+            boolean mustLeaveFirst = own.isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
+            require("a member leaves before it completes its termination", atTerminateHook && !mustLeaveFirst);
+        }
+    }
+
+    private void checkMark() {
+        if (AFTER_MARKING.contains(rule) && !isMarked() && !seen.continuity().markRefused() && isExpected()) {
+            boolean firstLeader =
+                    ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
+            require("the leader's node marks the group first", !firstLeader);
+        }
+        if (decision instanceof WriteMark write && !replacesGivenUpCluster()) {
+            ClusterId named = ClusterId.parseHex(write.mark().cluster());
+            require("a mark names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
+            boolean forced = policy.givenUp().isPresent() && world.allVotersAreHealthy();
+            require("a mark is overwritten only if the operator wants that", !isMarked() || forced);
+        }
+    }
+
+    private void checkData() {
+        require("a node with data forms no cluster", !(hasData && rule == Rule.FORM_NEW_CLUSTER));
+        require("only a node with data keeps its peers file", hasData || !(decision instanceof KeepPeersFile));
+        if (rule == Rule.REPLACE_LOST_DISK && !(decision instanceof Wait)) {
+            boolean lost = seen.dataDirectory().isEmpty() && ownEtcd instanceof NotServing;
+            Optional<Member> self = made(Remove.class).map(Remove::member).filter(world::isSelf);
+            require("only an empty directory without etcd is replaced", lost && self.isPresent());
+        }
+    }
+
+    private void checkPeersFile() {
+        if (rule == Rule.CONTINUE_AS_MEMBER && seen.dataDirectory().isUnknown() && !fileLists(world.members)) {
+            int mayBeDown = world.members.size() - (world.voters.size() / 2 + 1);
+            require(
+                    "members that lost unseen data cannot form a cluster",
+                    2 * mayBeDown <= urlsInFile().size());
+        }
+        Decisions.content(decision).ifPresent(file -> {
+            Entry self = entry(seen.self().id(), Optional.of(seen.self().address()));
+            int size = file.entries().size();
+            require(
+                    "names and URLs are unique",
+                    inFile(Entry::name).size() == size && urlsInFile().size() == size);
+            require("the file names this node", file.name().equals(self.name()));
+            require("a member's file lists it", file.proxy() || file.entries().contains(self));
+            require("a new member lists all members", rule != Rule.START_AS_ADDED_MEMBER || fileLists(world.members));
+            require("the state new cannot form a second cluster", file.state() != State.NEW || mayWriteNew());
+        });
+    }
+
+    private boolean mayWriteNew() {
+        if (!world.peers(PeerState.MemberWithData.class).isEmpty()) {
+            return own.isPresent();
+        }
+        if (hasData || (isMarked() && policy.givenUp().isEmpty())) {
+            return false;
+        }
+        List<PeerState.Forming> forming = world.peers(PeerState.Forming.class);
+        if (!forming.isEmpty()) {
+            return forming.stream()
+                    .filter(peer -> fileLists(peer.members()))
+                    .flatMap(peer -> peer.members().stream())
+                    .anyMatch(member -> member.isAt(seen.self().address()));
+        }
+        Duration stable = Duration.between(seen.groupUnchangedSince(), seen.groupScannedAt());
+        boolean complete = world.expected.size() >= seen.group().desiredCapacity();
+        boolean noEtcdRuns = world.expected.stream()
+                .allMatch(it -> it.address().map(world::etcdAt).orElse(null) instanceof NotServing);
+        return complete && noEtcdRuns && seen.groupScans() >= 2 && stable.toSeconds() >= 5;
+    }
+
+    private void checkForming() {
+        if (forms(decision) && !policy.givenUp().equals(Optional.of("c1"))) {
+            Decision otherwise = Decider.decide(world.havingSeen(new ClusterId(0xc1)), policy);
+            require("a node that has seen a cluster forms no other", !forms(otherwise));
+        }
+        if (forms(decision) && world.peers(PeerState.Forming.class).isEmpty()) {
+            Set<Entry> group = world.expected.stream()
+                    .map(it -> entry(it.id(), it.address()))
+                    .collect(Collectors.toSet());
+            require("nodes that see the same group form the same list", group.equals(inFile(entry -> entry)));
+        }
+        if (world.withQuorum.size() > 1 && !startsOwnData()) {
+            boolean stays = isScaledToZero() || decision instanceof HoldLifecycle || waits(decision, Until.SAFE);
+            require("two clusters with quorum need an operator", isTerminating() ? stays : decision instanceof Refuse);
+        }
+    }
+
+    private void checkModes() {
+        boolean passive = decision instanceof Wait || decision instanceof Refuse;
+        boolean proxyFile =
+                decision instanceof WritePeersFile write && write.content().proxy();
+        boolean proxy = policy.role() == Role.PROXY;
+        require(
+                "only a proxy writes a proxy file, and it does nothing else",
+                proxy ? proxyFile || passive : !proxyFile);
+        if (!periodic && !(decision instanceof SetAside) && !replacesGivenUpCluster()) {
+            boolean starts = decision instanceof WritePeersFile || decision instanceof KeepPeersFile;
+            boolean oneShot = starts || passive || decision instanceof ChangeMembership;
+            require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));
+        }
+        if (periodic && !seen.continuity().settled() && notice.isEmpty()) {
+            require("until it has settled, periodic mode decides like one-shot mode", decidesLikeOneShot());
+        }
+    }
+
+    private boolean decidesLikeOneShot() {
+        // Only periodic mode completes the launch of a warm pool instance.
+        if (decision instanceof CompleteLifecycle && rule == Rule.COMPLETE_LAUNCH) {
+            return !isExpected();
+        }
+        Decision once = Decider.decide(seen, Scene.policy(policy.role(), policy.joinAs(), policy.givenUp(), false));
+        // It also joins differently: as a learner, and without promoting another.
+        return once.reason().rule() == Rule.JOIN_CLUSTER ? rule == Rule.JOIN_CLUSTER : once.equals(decision);
+    }
+
+    private void checkWaits() {
+        require("a decision says why", !decision.reason().why().isBlank());
+        require("a wait says for what", Decisions.waitingFor(decision).stream().noneMatch(String::isBlank));
+        if (waits(decision, Until.SAFE) || decision instanceof HoldLifecycle || decision instanceof Refuse) {
+            require("the operator is told what to do", !decision.wayOut().isBlank());
+        }
+        if (waits(decision, Until.TIME_PASSES)) {
+            require("a wait for time ends with time", !waits(Decider.decide(world.later(), policy), Until.TIME_PASSES));
+        }
+        if (seen.continuity().settled() && !seen.continuity().lost().isEmpty()) {
+            boolean waits = decision instanceof Wait && rule == Rule.CONFIRM_GROUP_LOSS;
+            boolean refuses = decision instanceof Refuse && rule == Rule.SEVERAL_CLUSTERS;
+            require("nothing is done after an unconfirmed loss", waits || refuses);
+        }
+    }
+
+    private void checkDeterminism() {
+        // Two other nodes are enough to test the order.
+        if (seen.peers().size() <= 3) {
+            Decision again = Decider.decide(world.withPeersReversed(), policy);
+            require("the same observation gives the same decision", again.equals(decision));
+        }
+    }
+
+    /** The change that this node or another one makes, if it is of this type. */
+    private <T> Optional<T> due(Class<T> type) {
+        return Decisions.change(decision).filter(type::isInstance).map(type::cast);
+    }
+
+    /** The same if this node makes it. */
+    private <T> Optional<T> made(Class<T> type) {
+        return decision instanceof ChangeMembership ? due(type) : Optional.empty();
+    }
+
+    private static boolean forms(Decision decision) {
+        return decision.reason().rule() == Rule.FORM_NEW_CLUSTER && decision instanceof WritePeersFile;
+    }
+
+    private static boolean waits(Decision decision, Until until) {
+        return decision instanceof Wait wait && wait.until() == until;
+    }
+
+    private boolean startsOwnData() {
+        return rule == Rule.START_WITH_OWN_DATA && hasData;
+    }
+
+    private boolean replacesGivenUpCluster() {
+        return decision instanceof WriteMark write
+                && policy.givenUp().filter(write.mark().replaced()::contains).isPresent();
+    }
+
+    private <T> Set<T> inFile(Function<Entry, T> part) {
+        return Decisions.file(decision).stream().map(part).collect(Collectors.toSet());
+    }
+
+    private Set<String> urlsInFile() {
+        return inFile(Entry::peerUrl);
+    }
+
+    private boolean fileLists(List<Member> members) {
+        Stream<PeerUrl> urls = members.stream().flatMap(member -> member.peerUrls().stream());
+        return urlsInFile().equals(urls.map(PeerUrl::text).collect(Collectors.toSet()));
+    }
+
+    private static Entry entry(InstanceId id, Optional<Address> address) {
+        return new Entry(id.value(), "http://" + address.map(Address::inUrl).orElse("?") + ":2380");
+    }
+
+    private static boolean isDark(PeerState state) {
+        return state instanceof NotServing || state instanceof Silent;
+    }
+
+    private boolean leads() {
+        return ownEtcd instanceof Serving serving && serving.leads();
+    }
+
+    private boolean isExpected() {
+        return world.isExpected(seen.self().id().value());
+    }
+
+    private boolean isAtRisk() {
+        return notice.equals(Optional.of(Notice.Kind.AT_RISK));
+    }
+
+    private boolean isTerminating() {
+        return periodic && notice.isPresent() && !isAtRisk();
+    }
+
+    private boolean isMarked() {
+        return seen.group().clusterMark().isPresent();
+    }
+
+    private boolean isScaledToZero() {
+        return seen.group().desiredCapacity() == 0;
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import static io.etcdaws.membership.Golden.assertDecides;
+import static io.etcdaws.membership.Decisions.assertDecides;
 
 import io.etcdaws.membership.Policy.JoinAs;
 import org.junit.jupiter.params.ParameterizedTest;

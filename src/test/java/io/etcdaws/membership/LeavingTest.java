@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import static io.etcdaws.membership.Golden.assertDecides;
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -164,7 +164,7 @@ class LeavingTest {
 
     @Test
     void theReasonQuotesTheNotice() {
-        String told = Golden.told(scene(Kind.TERMINATING).decide());
-        assertTrue(told.contains("instance metadata: told so"), told);
+        String text = Decisions.explanation(scene(Kind.TERMINATING).decide());
+        assertTrue(text.contains("instance metadata: told so"), text);
     }
 }

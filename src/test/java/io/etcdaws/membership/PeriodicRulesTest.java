@@ -17,7 +17,7 @@ class PeriodicRulesTest {
     private static void decides(String expected, Scene scene) {
         Decision decision = scene.decide();
         String rule = decision.reason().rule().toString();
-        assertEquals(expected, rule + ": " + Golden.decision(decision), Golden.told(decision));
+        assertEquals(expected, rule + ": " + Decisions.format(decision), Decisions.explanation(decision));
     }
 
     @Test

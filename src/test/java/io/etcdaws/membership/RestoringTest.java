@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import static io.etcdaws.membership.Golden.assertDecides;
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

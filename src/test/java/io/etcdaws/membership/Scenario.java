@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.Policy.JoinAs;
 import io.etcdaws.membership.Policy.Role;
 import java.io.File;
@@ -26,14 +27,14 @@ import java.util.stream.Stream;
  */
 record Scenario(String title, Scene scene, Expected expected) {
     /**
-     * The golden decision.
+     * The expected decision.
      *
-     * @param decision as {@link Golden#decision} formats it
+     * @param decision as {@link Decisions#format} formats it
      * @param rule the rule's name
      * @param file the file's entries, sorted by name; empty if none is written
      * @param reason a part of the text shown to operators
      */
-    record Expected(String decision, String rule, List<String> file, String reason) {}
+    record Expected(String decision, String rule, List<Entry> file, String reason) {}
 
     private static final Set<String> OTHER_KEYS = Set.of("title", "why", "self", "decision", "rule", "file", "reason");
 
@@ -150,7 +151,9 @@ record Scenario(String title, Scene scene, Expected expected) {
     }
 
     /** {@code c} stands for the entry of node c. */
-    private static String fileEntry(String text) {
-        return text.contains("=") ? text : Lines.instanceId(text) + "=" + Lines.peerUrl(text);
+    private static Entry fileEntry(String text) {
+        String[] nameAndUrl =
+                (text.contains("=") ? text : Lines.instanceId(text) + "=" + Lines.peerUrl(text)).split("=", 2);
+        return new Entry(nameAndUrl[0], nameAndUrl[1]);
     }
 }

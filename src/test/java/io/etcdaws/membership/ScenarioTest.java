@@ -36,13 +36,13 @@ class ScenarioTest {
     private static void check(Scenario scenario) {
         Decision decision = scenario.scene().decide();
         Expected expected = scenario.expected();
-        String told = Golden.told(decision);
+        String text = Decisions.explanation(decision);
         Expected actual = new Expected(
-                Golden.decision(decision),
+                Decisions.format(decision),
                 decision.reason().rule().toString(),
-                Golden.file(decision),
-                told.contains(expected.reason()) ? expected.reason() : told);
-        assertEquals(expected, actual, told);
+                Decisions.file(decision),
+                text.contains(expected.reason()) ? expected.reason() : text);
+        assertEquals(expected, actual, text);
     }
 
     @Test

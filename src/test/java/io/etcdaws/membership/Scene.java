@@ -292,15 +292,13 @@ final class Scene {
     }
 
     Policy policy() {
+        return policy(role, joinAs, givenUp, periodic);
+    }
+
+    static Policy policy(Role role, JoinAs joinAs, Optional<String> givenUp, boolean periodic) {
+        Periodic times = new Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(10));
         return Samples.policy(
-                role,
-                joinAs,
-                Duration.ofMinutes(1),
-                givenUp,
-                periodic
-                        ? Optional.of(
-                                new Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(10)))
-                        : Optional.empty());
+                role, joinAs, Duration.ofMinutes(1), givenUp, periodic ? Optional.of(times) : Optional.empty());
     }
 
     Decision decide() {

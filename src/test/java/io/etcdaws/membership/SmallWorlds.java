@@ -1,7 +1,6 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.PeerState.Api;
 import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.NotServing;
@@ -9,76 +8,53 @@ import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.Policy.JoinAs;
-import io.etcdaws.membership.Policy.Periodic;
 import io.etcdaws.membership.Policy.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Generates all small worlds: up to five instances in every observable state, even inconsistent ones. The other
  * instances are interchangeable, so each combination appears in only one order.
+ *
+ * <p>The states are written as tables of enum constants. A row stands for all combinations of one value from each column.
+ * {@code A..C} is a range, and {@code *} means all values.
  */
 final class SmallWorlds {
     private static final Instant NOW = Scene.NOW;
     private static final ClusterId OTHER_CLUSTER = new ClusterId(0xc2);
+
     /** This node is in the middle, so that other members have both lower and higher ids. */
     private static final int SELF = 3;
 
-    private static final int[] OTHERS = {1, 2, 4, 5};
-
-    private SmallWorlds() {}
-
-    /**
-     * A world.
-     *
-     * @param members the member list of the cluster that has quorum, if there is one
-     */
-    record World(Observation observation, Policy policy, List<Member> members) {
-        /** This world some rounds later, with a change that is still due. */
-        World overdue(MembershipChange change, Duration lasting) {
-            Continuity now = observation.continuity();
-            Continuity later = new Continuity(
-                    now.settled(),
-                    now.clusterSeen(),
-                    now.notice(),
-                    now.noticedAt(),
-                    now.lost(),
-                    now.learnersIdleSince(),
-                    Optional.of(new Overdue(change, NOW.minus(lasting))),
-                    now.unmarkedSince(),
-                    now.markRefused(),
-                    now.lifecycleHandled(),
-                    now.transferred());
-            return new World(observation.with(later), policy, members);
-        }
-    }
+    private static final List<Integer> OTHERS = List.of(1, 2, 4, 5);
 
     /** The result of a probe. */
-    enum Seen {
+    enum Probe {
         LEADS,
         SERVES,
-        WITHOUT_QUORUM,
+        NO_QUORUM,
         LEARNER,
-        /** A learner that is behind, and makes progress. */
-        CATCHES_UP,
-        /** A learner that is behind, and makes no progress. */
-        LAGS,
         OTHER_CLUSTER,
         HOLDS_DATA,
         FORMS_WITH_US,
         FORMS_WITHOUT_US,
         NOT_SERVING,
         SILENT,
-        REJECTED
+        REJECTED,
+        /** A learner that is behind, and makes progress. */
+        CATCHES_UP,
+        /** A learner that is behind, and makes no progress. */
+        STUCK
     }
 
     /** How the cluster lists an instance. */
@@ -87,8 +63,8 @@ final class SmallWorlds {
         VOTER,
         LEARNER,
         UNNAMED,
-        NAMED_NEVER_STARTED,
-        FOREIGN_NAME,
+        NEVER_STARTED,
+        FOREIGN,
         UNNAMED_LEARNER,
         FOREIGN_LEARNER,
         /** A voter that is listed at an address that its instance no longer has. */
@@ -99,33 +75,30 @@ final class SmallWorlds {
         }
     }
 
-    /** The sighting of a member's instance. */
-    enum Fate {
-        FINE,
+    /** What EC2 says about a member's instance; for an hour, unless it is terminated or the name says otherwise. */
+    enum Ec2 {
+        RUNNING,
         TERMINATED,
-        UNKNOWN_SHORTLY,
-        UNKNOWN_LONG,
-        STOPPED_LONG,
-        OUTSIDE_LONG,
-        NEVER_WAS_SHORTLY,
-        NEVER_WAS
+        JUST_UNKNOWN,
+        UNKNOWN,
+        STOPPED,
+        DETACHED,
+        JUST_NO_INSTANCE,
+        NO_INSTANCE
     }
 
     /** The state of an instance in the group. */
     enum Place {
         IN_SERVICE,
-        LAUNCHING,
         LEAVING,
         WARM,
+        NO_ADDRESS,
+        TERMINATED,
+        OUTSIDE,
+        LAUNCHING,
         /** On its way to the warm pool. */
-        WARMING,
-        WITHOUT_ADDRESS,
-        OVER,
-        NOT_HELD
+        WARMING
     }
-
-    /** Another instance. */
-    record Other(Seen seen, Listed listed, Fate fate, Place place) {}
 
     /** How the operator set the node up, and which etcd runs. */
     enum Setup {
@@ -136,514 +109,366 @@ final class SmallWorlds {
         PROXY
     }
 
+    /** Whether the group's mark and this node's peers file exist. */
+    enum Written {
+        NOTHING,
+        FILE,
+        MARK,
+        BOTH
+    }
+
     /** The program's mode and its memory of earlier rounds. */
     enum Mode {
-        ONE_SHOT,
-        /** The periodic mode, before it has put the file in place. */
-        PERIODIC,
+        ONCE,
+        /** One-shot mode, in a group that has just changed. */
+        UNSTABLE,
+        /** Periodic mode, before it has settled. */
+        STARTING,
+        /** The same after a spot interruption. All later modes have settled. */
+        INTERRUPTED,
         SETTLED,
         /** With a mark of another cluster. */
         MISMARKED,
-        ENDING,
-        ENDING_EARLY,
-        /** In a group whose desired capacity is 0. */
-        TAKEN_DOWN,
+        TERMINATING,
+        SCALED_TO_ZERO,
         /** In a group that has one instance more than its desired capacity. */
         AT_RISK,
-        /** After it has transferred the leadership. */
+        /** After it has transferred its leadership. */
         STILL_AT_RISK,
-        LOSS;
+        GROUP_LOSS
+    }
 
-        boolean settled() {
-            return this != ONE_SHOT && this != PERIODIC && this != ENDING_EARLY;
-        }
+    private record Peer(Probe probe, Listed listed, Ec2 ec2, Place place) {}
 
-        Optional<Notice> notice() {
-            return switch (this) {
-                case ENDING, TAKEN_DOWN -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
-                case ENDING_EARLY -> Optional.of(new Notice(Notice.Kind.INTERRUPTED, "terminate"));
-                case AT_RISK, STILL_AT_RISK -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance"));
-                default -> Optional.empty();
-            };
+    /** This node. */
+    private record Own(Peer peer, DataDirectory data, Mode mode, Setup setup, Written written) {
+        Optional<String> mark() {
+            boolean marked = written == Written.MARK || written == Written.BOTH;
+            return marked ? Optional.of(mode == Mode.MISMARKED ? "c9" : "c1") : Optional.empty();
         }
     }
 
-    /** This node. */
-    record Own(
-            DataDirectory data,
-            boolean file,
-            Listed listed,
-            Seen seen,
-            Place place,
-            boolean mark,
-            boolean stable,
-            Setup setup,
-            Mode mode) {}
+    private SmallWorlds() {}
 
     /** Checks every world and returns their number. */
     static long each(Consumer<World> check) {
-        List<Other> all = others(BOOT_SEEN, BOOT_LISTED, Fate.values(), BOOT_PLACES);
-        List<Other> key = keyOthers();
-        List<Other> few = Stream.concat(
-                        others(
-                                new Seen[] {Seen.LEADS, Seen.SERVES, Seen.NOT_SERVING, Seen.SILENT},
-                                new Listed[] {Listed.VOTER, Listed.UNNAMED},
-                                new Fate[] {Fate.FINE, Fate.TERMINATED},
-                                new Place[] {Place.IN_SERVICE})
-                                .stream(),
-                        Stream.of(
-                                new Other(Seen.HOLDS_DATA, Listed.VOTER, Fate.FINE, Place.IN_SERVICE),
-                                new Other(Seen.NOT_SERVING, Listed.NOT, Fate.FINE, Place.IN_SERVICE)))
-                .toList();
-        return worlds(1, List.of(), owns(Size.FULL), check)
-                + worlds(2, all, owns(Size.SMALL), check)
-                + worlds(3, key, owns(Size.LARGE), check)
-                + worlds(4, key, owns(Size.TINY), check)
-                + worlds(5, few, owns(Size.TINY), check)
-                + eachOfPeriodicMode(check);
+        return eachOfOneShotMode(check) + eachOfPeriodicMode(check);
     }
 
-    /** Checks the worlds in which periodic mode maintains a cluster. */
+    private static long eachOfOneShotMode(Consumer<World> check) {
+        // Only the instances of listed members are looked up.
+        List<Peer> all = peers("""
+                LEADS..REJECTED | NOT            | RUNNING | IN_SERVICE..OUTSIDE
+                LEADS..REJECTED | VOTER..FOREIGN | *       | IN_SERVICE..OUTSIDE
+                """);
+        List<Peer> many = peers("""
+                LEADS..REJECTED            | NOT VOTER       | RUNNING                      | IN_SERVICE
+                NOT_SERVING SILENT         | VOTER           | TERMINATED..UNKNOWN DETACHED | OUTSIDE
+                NOT_SERVING                | VOTER FOREIGN   | STOPPED NO_INSTANCE          | IN_SERVICE
+                SERVES LEARNER NOT_SERVING | LEARNER UNNAMED | RUNNING                      | IN_SERVICE
+                """);
+        List<Peer> few = peers("""
+                LEADS SERVES NOT_SERVING SILENT | VOTER UNNAMED | RUNNING TERMINATED | IN_SERVICE
+                HOLDS_DATA                      | VOTER         | RUNNING            | IN_SERVICE
+                NOT_SERVING                     | NOT           | RUNNING            | IN_SERVICE
+                """);
+        String anyData = " | HOLDS_DATA EMPTY UNKNOWN";
+        List<Own> ofOne =
+                own("LEADS..REJECTED | NOT..FOREIGN" + anyData, "ONCE UNSTABLE | IN_SERVICE..OUTSIDE | * | *");
+        List<Own> ofTwo = own("NOT_SERVING | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING");
+        List<Own> ofThree = own("NOT_SERVING SERVES | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING BOTH");
+        List<Own> ofMore = own("NOT_SERVING | NOT VOTER UNNAMED" + anyData, "ONCE | IN_SERVICE | AUTO | NOTHING");
+        return worlds(1, all, ofOne, check)
+                + worlds(2, all, ofTwo, check)
+                + worlds(3, many, ofThree, check)
+                + worlds(4, many, ofMore, check)
+                + worlds(5, few, ofMore, check);
+    }
+
     private static long eachOfPeriodicMode(Consumer<World> check) {
-        List<Other> all = periodicOthers();
-        List<Other> few = all.stream()
-                .filter(other -> other.place() == Place.IN_SERVICE || other.fate() == Fate.TERMINATED)
-                .filter(other -> !other.listed().learner() || other.seen() == Seen.LEARNER || other.seen() == Seen.LAGS)
-                .filter(other -> other.seen() != Seen.REJECTED && other.seen() != Seen.WITHOUT_QUORUM)
+        List<Peer> all = peers("""
+                LEADS..NO_QUORUM NOT_SERVING..REJECTED | VOTER                   | RUNNING                 | IN_SERVICE
+                SERVES                                 | VOTER                   | RUNNING                 | LEAVING
+                SERVES NOT_SERVING                     | VOTER                   | DETACHED                | OUTSIDE
+                SILENT                                 | VOTER LEARNER           | TERMINATED JUST_UNKNOWN | OUTSIDE
+                LEARNER CATCHES_UP STUCK NOT_SERVING   | LEARNER                 | RUNNING                 | IN_SERVICE
+                LEARNER                                | LEARNER                 | RUNNING                 | LEAVING
+                LEARNER                                | LEARNER                 | DETACHED                | OUTSIDE
+                NOT_SERVING                            | UNNAMED UNNAMED_LEARNER | RUNNING                 | IN_SERVICE
+                SERVES NOT_SERVING                     | FOREIGN FOREIGN_LEARNER | NO_INSTANCE             | OUTSIDE
+                SERVES NOT_SERVING                     | MOVED                   | RUNNING                 | IN_SERVICE
+                NOT_SERVING OTHER_CLUSTER              | NOT                     | RUNNING                 | IN_SERVICE
+                """);
+        List<Peer> few = all.stream()
+                .filter(peer -> peer.place == Place.IN_SERVICE || peer.ec2 == Ec2.TERMINATED)
+                .filter(peer -> !peer.listed.learner() || peer.probe == Probe.LEARNER || peer.probe == Probe.STUCK)
+                .filter(peer -> peer.probe != Probe.REJECTED && peer.probe != Probe.NO_QUORUM)
                 .toList();
-        return worlds(1, List.of(), periodicOwns(true), check)
-                + worlds(2, all, periodicOwns(true), check)
-                + worlds(3, all, periodicOwns(true), check)
-                + worlds(4, all, periodicOwns(false), check)
-                + worlds(5, few, periodicOwns(false), check);
+        List<Own> upToThree = own("""
+                LEADS SERVES  | VOTER        | HOLDS_DATA UNKNOWN
+                LEARNER STUCK | LEARNER      | HOLDS_DATA UNKNOWN
+                NOT_SERVING   | NOT..UNNAMED | HOLDS_DATA EMPTY
+                """, """
+                STARTING            | IN_SERVICE WARMING                           | AUTO LEARNER | MARK
+                INTERRUPTED         | IN_SERVICE                                   | AUTO         | MARK
+                SETTLED             | IN_SERVICE LAUNCHING LEAVING WARMING OUTSIDE | AUTO         | FILE BOTH
+                MISMARKED           | IN_SERVICE                                   | AUTO FORCE   | BOTH
+                TERMINATING         | IN_SERVICE LEAVING OUTSIDE                   | AUTO         | BOTH
+                SCALED_TO_ZERO      | LEAVING                                      | AUTO         | BOTH
+                AT_RISK..GROUP_LOSS | IN_SERVICE                                   | AUTO         | BOTH
+                """);
+        List<Own> ofMore = own("""
+                LEADS SERVES | VOTER   | HOLDS_DATA
+                LEARNER      | LEARNER | HOLDS_DATA
+                """, """
+                STARTING                | IN_SERVICE | AUTO LEARNER | MARK
+                INTERRUPTED             | IN_SERVICE | AUTO         | MARK
+                SETTLED                 | IN_SERVICE | AUTO         | FILE BOTH
+                MISMARKED               | IN_SERVICE | AUTO FORCE   | BOTH
+                TERMINATING..GROUP_LOSS | IN_SERVICE | AUTO         | BOTH
+                """);
+        return worlds(1, all, upToThree, check)
+                + worlds(2, all, upToThree, check)
+                + worlds(3, all, upToThree, check)
+                + worlds(4, all, ofMore, check)
+                + worlds(5, few, ofMore, check);
     }
 
-    private static List<Other> periodicOthers() {
-        Fate[] fine = {Fate.FINE};
-        Place[] held = {Place.IN_SERVICE};
-        Place[] gone = {Place.NOT_HELD};
-        Listed[] voter = {Listed.VOTER};
-        return Stream.of(
-                        others(
-                                new Seen[] {
-                                    Seen.LEADS,
-                                    Seen.SERVES,
-                                    Seen.WITHOUT_QUORUM,
-                                    Seen.NOT_SERVING,
-                                    Seen.SILENT,
-                                    Seen.REJECTED
-                                },
-                                voter,
-                                fine,
-                                held),
-                        others(new Seen[] {Seen.SERVES}, voter, fine, new Place[] {Place.LEAVING}),
-                        others(new Seen[] {Seen.SERVES, Seen.NOT_SERVING}, voter, new Fate[] {Fate.OUTSIDE_LONG}, gone),
-                        others(
-                                new Seen[] {Seen.SILENT},
-                                new Listed[] {Listed.VOTER, Listed.LEARNER},
-                                new Fate[] {Fate.TERMINATED, Fate.UNKNOWN_SHORTLY},
-                                gone),
-                        others(
-                                new Seen[] {Seen.LEARNER, Seen.CATCHES_UP, Seen.LAGS, Seen.NOT_SERVING},
-                                new Listed[] {Listed.LEARNER},
-                                fine,
-                                held),
-                        others(new Seen[] {Seen.LEARNER}, new Listed[] {Listed.LEARNER}, fine, new Place[] {
-                            Place.LEAVING
-                        }),
-                        others(
-                                new Seen[] {Seen.LEARNER},
-                                new Listed[] {Listed.LEARNER},
-                                new Fate[] {Fate.OUTSIDE_LONG},
-                                gone),
-                        others(
-                                new Seen[] {Seen.NOT_SERVING},
-                                new Listed[] {Listed.UNNAMED, Listed.UNNAMED_LEARNER},
-                                fine,
-                                held),
-                        others(
-                                new Seen[] {Seen.SERVES, Seen.NOT_SERVING},
-                                new Listed[] {Listed.FOREIGN_NAME, Listed.FOREIGN_LEARNER},
-                                new Fate[] {Fate.NEVER_WAS},
-                                gone),
-                        others(new Seen[] {Seen.SERVES, Seen.NOT_SERVING}, new Listed[] {Listed.MOVED}, fine, held),
-                        others(
-                                new Seen[] {Seen.NOT_SERVING, Seen.OTHER_CLUSTER},
-                                new Listed[] {Listed.NOT},
-                                fine,
-                                held))
-                .flatMap(List::stream)
+    private static List<Peer> peers(String table) {
+        return combinations(table, Probe.class, Listed.class, Ec2.class, Place.class).stream()
+                .map(it -> new Peer((Probe) it.get(0), (Listed) it.get(1), (Ec2) it.get(2), (Place) it.get(3)))
                 .toList();
     }
 
-    /** How the cluster lists a node, and the node's probe result. */
-    private record Stand(Listed listed, Seen seen) {}
-
-    private static List<Own> periodicOwns(boolean large) {
-        List<Stand> members = List.of(
-                new Stand(Listed.VOTER, Seen.LEADS),
-                new Stand(Listed.VOTER, Seen.SERVES),
-                new Stand(Listed.LEARNER, Seen.LEARNER));
-        List<Stand> others = List.of(
-                new Stand(Listed.LEARNER, Seen.LAGS),
-                new Stand(Listed.VOTER, Seen.NOT_SERVING),
-                new Stand(Listed.LEARNER, Seen.NOT_SERVING),
-                new Stand(Listed.UNNAMED, Seen.NOT_SERVING),
-                new Stand(Listed.NOT, Seen.NOT_SERVING));
-        List<Own> owns = new ArrayList<>();
-        for (Stand stand :
-                large ? Stream.concat(members.stream(), others.stream()).toList() : members) {
-            boolean runs = stand.seen() != Seen.NOT_SERVING;
-            owns.addAll(periodicOwns(stand, DataDirectory.UNIDENTIFIED, large));
-            if (large) {
-                owns.addAll(periodicOwns(stand, runs ? DataDirectory.UNKNOWN : DataDirectory.EMPTY, true));
+    /** The variants of this node: each state of its etcd in each situation. */
+    private static List<Own> own(String etcdTable, String situationTable) {
+        List<Own> variants = new ArrayList<>();
+        for (List<Object> etcd : combinations(etcdTable, Probe.class, Listed.class, DataDirectory.Content.class)) {
+            var data = new DataDirectory((DataDirectory.Content) etcd.get(2), Optional.empty(), Optional.empty());
+            for (List<Object> it : combinations(situationTable, Mode.class, Place.class, Setup.class, Written.class)) {
+                Peer peer = new Peer((Probe) etcd.get(0), (Listed) etcd.get(1), Ec2.RUNNING, (Place) it.get(1));
+                variants.add(new Own(peer, data, (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
             }
         }
-        return owns;
+        // Forcing a new cluster only matters with a mark, and a proxy's own state hardly matters.
+        variants.removeIf(own -> own.setup == Setup.FORCE && own.mark().isEmpty());
+        variants.removeIf(own -> own.setup == Setup.PROXY && (own.mark().isPresent() || own.data.isUnknown()));
+        return variants;
     }
 
-    private static List<Own> periodicOwns(Stand stand, DataDirectory data, boolean large) {
-        List<Own> owns = new ArrayList<>();
-        for (Mode mode : Mode.values()) {
-            for (Place place : placesIn(mode, large)) {
-                for (boolean mark : mode == Mode.SETTLED ? new boolean[] {false, true} : new boolean[] {true}) {
-                    for (Setup setup : setupsIn(mode)) {
-                        if (mode != Mode.ONE_SHOT) {
-                            owns.add(new Own(
-                                    data,
-                                    mode.settled(),
-                                    stand.listed(),
-                                    stand.seen(),
-                                    place,
-                                    mark,
-                                    true,
-                                    setup,
-                                    mode));
-                        }
-                    }
-                }
+    private static List<List<Object>> combinations(String table, Class<?>... columns) {
+        List<List<Object>> all = new ArrayList<>();
+        for (String row : table.lines().toList()) {
+            Stream<List<Object>> combined = Stream.of(List.of());
+            for (int column = 0; column < columns.length; column++) {
+                List<Object> values =
+                        values(row.split("\\|", -1)[column].trim(), List.of(columns[column].getEnumConstants()));
+                combined = combined.flatMap(start -> values.stream().map(value -> append(start, value)));
+            }
+            combined.forEach(all::add);
+        }
+        return all;
+    }
+
+    private static List<Object> values(String cell, List<Object> constants) {
+        if (cell.equals("*")) {
+            return constants;
+        }
+        List<String> names = constants.stream().map(Object::toString).toList();
+        List<Object> values = new ArrayList<>();
+        for (String range : cell.split(" ", -1)) {
+            String[] ends = range.split("\\.\\.", 2);
+            Lines.flags(List.of(ends), Set.copyOf(names));
+            values.addAll(constants.subList(names.indexOf(ends[0]), names.indexOf(ends[ends.length - 1]) + 1));
+        }
+        return values;
+    }
+
+    private static <T> List<T> append(List<T> list, T last) {
+        return Stream.concat(list.stream(), Stream.of(last)).toList();
+    }
+
+    private static long worlds(int instances, List<Peer> choices, List<Own> variants, Consumer<World> check) {
+        List<List<Peer>> groups = choose(instances - 1, choices, List.of()).toList();
+        groups.parallelStream()
+                .forEach(others -> variants.forEach(own -> check.accept(new Builder(own, others).build())));
+        return (long) groups.size() * variants.size();
+    }
+
+    /** All ways to choose that many more, with repetition and in one order. */
+    private static Stream<List<Peer>> choose(int more, List<Peer> from, List<Peer> chosen) {
+        return more == 0
+                ? Stream.of(chosen)
+                : IntStream.range(0, from.size())
+                        .boxed()
+                        .flatMap(at -> choose(more - 1, from.subList(at, from.size()), append(chosen, from.get(at))));
+    }
+
+    /** Builds one world. */
+    private static final class Builder {
+        private final Own own;
+        private final Map<Integer, Peer> nodes = new LinkedHashMap<>();
+        private final List<Member> members = new ArrayList<>();
+        private final List<Instance> instances = new ArrayList<>();
+        private final Map<MemberId, Sighting> sightings = new HashMap<>();
+        private final Map<MemberId, Instant> idleSince = new HashMap<>();
+        private final Map<Address, PeerState> probes = new HashMap<>();
+
+        Builder(Own own, List<Peer> others) {
+            this.own = own;
+            others.forEach(other -> nodes.put(OTHERS.get(nodes.size()), other));
+            nodes.put(SELF, own.peer);
+        }
+
+        World build() {
+            nodes.forEach(this::add);
+            ClusterId cluster = own.peer.listed == Listed.NEVER_STARTED ? bootstrapId(members) : Samples.CLUSTER;
+            nodes.forEach((number, peer) -> probes.put(address(number), state(number, peer.probe, cluster)));
+            int desired = switch (own.mode) {
+                case SCALED_TO_ZERO -> 0;
+                case AT_RISK, STILL_AT_RISK -> Math.max(1, nodes.size() - 1);
+                default -> nodes.size();
+            };
+            boolean stable = own.mode != Mode.UNSTABLE;
+            boolean periodic = stable && own.mode != Mode.ONCE;
+            boolean file = own.written == Written.FILE || own.written == Written.BOTH;
+            Observation seen = new Observation(
+                    NOW,
+                    new Node(id(SELF), address(SELF), "eu-central-1", "a"),
+                    new Group("etcd", desired, instances, own.mark().map(ClusterMark::parse)),
+                    NOW.minusSeconds(stable ? 60 : 6),
+                    stable ? NOW : NOW.minusSeconds(2),
+                    stable ? 6 : 2,
+                    own.data,
+                    file ? PeersFileState.CURRENT : PeersFileState.MISSING,
+                    probes,
+                    sightings,
+                    periodic ? continuity() : Continuity.none());
+            Setup setup = own.setup;
+            Policy policy = Scene.policy(
+                    setup == Setup.PROXY ? Role.PROXY : Role.MEMBER,
+                    setup == Setup.VOTER_OLD_ETCD
+                            ? JoinAs.VOTER
+                            : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO,
+                    setup == Setup.FORCE ? own.mark() : Optional.empty(),
+                    periodic);
+            return new World(seen, policy, membersWithQuorum(seen, cluster));
+        }
+
+        private void add(int number, Peer peer) {
+            if (peer.place != Place.OUTSIDE) {
+                instances.add(instance(number, peer.place));
+            }
+            if (peer.listed != Listed.NOT) {
+                members.add(member(number, peer.listed));
+                sightings.put(new MemberId(number), sighting(number, peer.ec2));
+            }
+            if (peer.listed == Listed.MOVED) {
+                probes.put(formerAddress(number), new Silent("no answer"));
+            }
+            if (number != SELF && peer.listed.learner() && peer.probe != Probe.CATCHES_UP) {
+                idleSince.put(new MemberId(number), NOW.minus(Duration.ofMinutes(10)));
             }
         }
-        return owns;
-    }
 
-    private static List<Place> placesIn(Mode mode, boolean large) {
-        if (!large) {
-            return List.of(Place.IN_SERVICE);
+        private Continuity continuity() {
+            Optional<Notice> notice = switch (own.mode) {
+                case TERMINATING, SCALED_TO_ZERO -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
+                case INTERRUPTED -> Optional.of(new Notice(Notice.Kind.INTERRUPTED, "terminate"));
+                case AT_RISK, STILL_AT_RISK -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance"));
+                default -> Optional.empty();
+            };
+            Sighting unconfirmed = Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
+            return new Continuity(
+                    own.mode != Mode.STARTING && own.mode != Mode.INTERRUPTED,
+                    Optional.empty(),
+                    notice,
+                    NOW.minusSeconds(60),
+                    own.mode == Mode.GROUP_LOSS
+                            ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
+                            : Map.of(),
+                    idleSince,
+                    Optional.empty(),
+                    // Long enough for the first in rank to take over, and not for the second.
+                    own.mark().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
+                    false,
+                    false,
+                    own.mode == Mode.STILL_AT_RISK);
         }
-        return switch (mode) {
-            case PERIODIC -> List.of(Place.IN_SERVICE, Place.WARMING);
-            case SETTLED -> List.of(Place.IN_SERVICE, Place.LAUNCHING, Place.LEAVING, Place.WARMING, Place.NOT_HELD);
-            case ENDING -> List.of(Place.IN_SERVICE, Place.LEAVING, Place.NOT_HELD);
-            case TAKEN_DOWN -> List.of(Place.LEAVING);
-            default -> List.of(Place.IN_SERVICE);
-        };
-    }
 
-    private static List<Setup> setupsIn(Mode mode) {
-        return switch (mode) {
-            case PERIODIC -> List.of(Setup.AUTO, Setup.LEARNER);
-            case MISMARKED -> List.of(Setup.AUTO, Setup.FORCE);
-            default -> List.of(Setup.AUTO);
-        };
-    }
-
-    private static final Seen[] BOOT_SEEN = Stream.of(Seen.values())
-            .filter(seen -> seen != Seen.CATCHES_UP && seen != Seen.LAGS)
-            .toArray(Seen[]::new);
-    private static final Listed[] BOOT_LISTED = Stream.of(Listed.values())
-            .filter(listed ->
-                    listed != Listed.UNNAMED_LEARNER && listed != Listed.FOREIGN_LEARNER && listed != Listed.MOVED)
-            .toArray(Listed[]::new);
-    private static final Place[] BOOT_PLACES = Stream.of(Place.values())
-            .filter(place -> place != Place.LAUNCHING && place != Place.WARMING)
-            .toArray(Place[]::new);
-
-    private static List<Other> others(Seen[] seen, Listed[] listed, Fate[] fates, Place[] places) {
-        List<Other> others = new ArrayList<>();
-        for (Seen see : seen) {
-            for (Listed list : listed) {
-                for (Fate fate : fates) {
-                    for (Place place : places) {
-                        // Only the instances of listed members are looked up.
-                        if (list != Listed.NOT || fate == Fate.FINE) {
-                            others.add(new Other(see, list, fate, place));
-                        }
-                    }
-                }
-            }
+        /** A cluster that answers at no address of the group is foreign. */
+        private List<Member> membersWithQuorum(Observation seen, ClusterId cluster) {
+            boolean foreign = !World.ownClusters(seen).contains(cluster);
+            List<Serving> healthy = World.healthyPeers(seen)
+                    .filter(peer -> !foreign || peer.cluster().equals(OTHER_CLUSTER))
+                    .toList();
+            boolean onlyTheOther =
+                    healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
+            return onlyTheOther ? healthy.get(0).members() : members;
         }
-        return others;
-    }
 
-    private static List<Other> keyOthers() {
-        Fate[] fine = {Fate.FINE};
-        Place[] held = {Place.IN_SERVICE};
-        return Stream.of(
-                        others(BOOT_SEEN, new Listed[] {Listed.NOT, Listed.VOTER}, fine, held),
-                        others(
-                                new Seen[] {Seen.NOT_SERVING, Seen.SILENT},
-                                new Listed[] {Listed.VOTER},
-                                new Fate[] {Fate.TERMINATED, Fate.UNKNOWN_SHORTLY, Fate.UNKNOWN_LONG, Fate.OUTSIDE_LONG
-                                },
-                                new Place[] {Place.NOT_HELD}),
-                        others(
-                                new Seen[] {Seen.NOT_SERVING},
-                                new Listed[] {Listed.VOTER, Listed.FOREIGN_NAME},
-                                new Fate[] {Fate.STOPPED_LONG, Fate.NEVER_WAS},
-                                held),
-                        others(
-                                new Seen[] {Seen.SERVES, Seen.LEARNER, Seen.NOT_SERVING},
-                                new Listed[] {Listed.LEARNER, Listed.UNNAMED},
-                                fine,
-                                held))
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    /** How many variants of this node are generated. */
-    private enum Size {
-        FULL,
-        LARGE,
-        SMALL,
-        TINY
-    }
-
-    private static List<Own> owns(Size size) {
-        boolean full = size == Size.FULL;
-        boolean wide = full || size == Size.LARGE;
-        Seen[] seen =
-                full ? BOOT_SEEN : wide ? new Seen[] {Seen.NOT_SERVING, Seen.SERVES} : new Seen[] {Seen.NOT_SERVING};
-        Place[] places = full ? BOOT_PLACES : new Place[] {Place.IN_SERVICE};
-        Listed[] listed = size == Size.TINY ? new Listed[] {Listed.NOT, Listed.VOTER, Listed.UNNAMED} : BOOT_LISTED;
-        Setup[] setups = size == Size.TINY ? new Setup[] {Setup.AUTO} : Setup.values();
-        boolean[] both = {false, true};
-        List<Own> owns = new ArrayList<>();
-        for (DataDirectory data :
-                new DataDirectory[] {DataDirectory.UNIDENTIFIED, DataDirectory.EMPTY, DataDirectory.UNKNOWN}) {
-            for (Listed list : listed) {
-                for (Seen see : seen) {
-                    for (Place place : places) {
-                        for (Setup setup : setups) {
-                            for (boolean mark : wide ? both : new boolean[] {false}) {
-                                for (boolean stable : full ? both : new boolean[] {true}) {
-                                    for (boolean file : full ? both : new boolean[] {mark}) {
-                                        if (matters(data, mark, setup)) {
-                                            owns.add(new Own(
-                                                    data, file, list, see, place, mark, stable, setup, Mode.ONE_SHOT));
-                                        }
-                                    }
-                                }
-                            }
-                        }
-                    }
-                }
-            }
+        private PeerState state(int number, Probe probe, ClusterId cluster) {
+            return switch (probe) {
+                case LEADS, SERVES, NO_QUORUM -> serving(number, probe, cluster, members, false);
+                case LEARNER, CATCHES_UP, STUCK -> serving(number, probe, cluster, List.of(), true);
+                case OTHER_CLUSTER ->
+                    serving(number, Probe.LEADS, OTHER_CLUSTER, List.of(member(number, Listed.VOTER)), false);
+                case HOLDS_DATA -> new HoldsData(cluster, members, "3.5.0");
+                case FORMS_WITH_US -> forming(nodes.keySet().stream());
+                case FORMS_WITHOUT_US -> forming(nodes.keySet().stream().filter(node -> node != SELF));
+                case NOT_SERVING -> new NotServing();
+                case SILENT -> new Silent("no answer");
+                case REJECTED -> new Rejected("certificate required");
+            };
         }
-        return owns;
-    }
 
-    /** Forcing a new cluster only matters with a mark, and a proxy's own state hardly matters. */
-    private static boolean matters(DataDirectory data, boolean mark, Setup setup) {
-        return switch (setup) {
-            case FORCE -> mark;
-            case PROXY -> !mark && !data.isUnknown();
-            default -> true;
-        };
-    }
-
-    private static long worlds(int instances, List<Other> choices, List<Own> owns, Consumer<World> check) {
-        List<List<Other>> chosen = new ArrayList<>();
-        choose(instances - 1, 0, choices, new ArrayList<>(), chosen);
-        return chosen.parallelStream()
-                .mapToLong(others -> {
-                    owns.forEach(own -> check.accept(world(own, others)));
-                    return owns.size();
-                })
-                .sum();
-    }
-
-    private static void choose(int left, int from, List<Other> choices, List<Other> taken, List<List<Other>> chosen) {
-        if (left == 0) {
-            chosen.add(List.copyOf(taken));
-            return;
-        }
-        for (int next = from; next < choices.size(); next++) {
-            taken.add(choices.get(next));
-            choose(left - 1, next, choices, taken, chosen);
-            taken.remove(taken.size() - 1);
+        private Serving serving(int number, Probe probe, ClusterId cluster, List<Member> list, boolean learner) {
+            MemberId self = new MemberId(number);
+            boolean healthy = probe != Probe.NO_QUORUM;
+            boolean old = own.setup == Setup.VOTER_OLD_ETCD;
+            return new Serving(
+                    cluster,
+                    self,
+                    list,
+                    healthy ? Optional.of(probe == Probe.LEADS ? self : Scene.LEADER_ELSEWHERE) : Optional.empty(),
+                    healthy,
+                    learner,
+                    old ? "3.3.27" : "3.5.16",
+                    old ? "3.3.0" : "3.5.0",
+                    2,
+                    probe == Probe.CATCHES_UP || probe == Probe.STUCK ? 10 : 50_000,
+                    Database.UNKNOWN,
+                    old ? Api.V2 : Api.V3);
         }
     }
-
-    private static World world(Own own, List<Other> others) {
-        List<Member> members = new ArrayList<>();
-        List<Instance> instances = new ArrayList<>();
-        Map<MemberId, Sighting> sightings = new HashMap<>();
-        for (int i = 0; i < others.size(); i++) {
-            Other other = others.get(i);
-            add(OTHERS[i], other.listed(), other.fate(), other.place(), members, instances, sightings);
-        }
-        add(SELF, own.listed(), Fate.FINE, own.place(), members, instances, sightings);
-        Setup setup = own.setup();
-        Policy policy = Samples.policy(
-                setup == Setup.PROXY ? Role.PROXY : Role.MEMBER,
-                setup == Setup.VOTER_OLD_ETCD ? JoinAs.VOTER : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO,
-                Duration.ofMinutes(1),
-                setup == Setup.FORCE ? Optional.of(mark(own)) : Optional.empty(),
-                own.mode() == Mode.ONE_SHOT
-                        ? Optional.empty()
-                        : Optional.of(
-                                new Periodic(Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(10))));
-        ClusterId cluster = own.listed() == Listed.NAMED_NEVER_STARTED ? bootstrapId(members) : new ClusterId(0xc1);
-        Telling telling = new Telling(cluster, members, setup == Setup.VOTER_OLD_ETCD);
-        Map<Address, PeerState> peers = new HashMap<>();
-        for (int i = 0; i < others.size(); i++) {
-            peers.put(address(OTHERS[i]), telling.state(OTHERS[i], others.get(i).seen(), others.size()));
-            if (others.get(i).listed() == Listed.MOVED) {
-                peers.put(formerAddress(OTHERS[i]), new Silent("no answer"));
-            }
-        }
-        peers.put(address(SELF), telling.state(SELF, own.seen(), others.size()));
-        Observation observation = new Observation(
-                NOW,
-                new Node(id(SELF), address(SELF), "eu-central-1", "a"),
-                new Group(
-                        "etcd",
-                        desired(own, others),
-                        instances,
-                        own.mark() ? Optional.of(ClusterMark.parse(mark(own))) : Optional.empty()),
-                NOW.minusSeconds(own.stable() ? 60 : 6),
-                own.stable() ? NOW : NOW.minusSeconds(2),
-                own.stable() ? 6 : 2,
-                own.data(),
-                own.file() ? PeersFileState.CURRENT : PeersFileState.MISSING,
-                peers,
-                sightings,
-                continuity(own, others));
-        return new World(observation, policy, ofTheOneWithQuorum(peers, instances, members));
-    }
-
-    private static int desired(Own own, List<Other> others) {
-        return switch (own.mode()) {
-            case TAKEN_DOWN -> 0;
-            case AT_RISK, STILL_AT_RISK -> Math.max(1, others.size());
-            default -> others.size() + 1;
-        };
-    }
-
-    private static String mark(Own own) {
-        return own.mode() == Mode.MISMARKED ? "c9" : "c1";
-    }
-
-    private static Continuity continuity(Own own, List<Other> others) {
-        if (own.mode() == Mode.ONE_SHOT) {
-            return Continuity.none();
-        }
-        Map<MemberId, Instant> idle = new HashMap<>();
-        for (int i = 0; i < others.size(); i++) {
-            if (others.get(i).listed().learner() && others.get(i).seen() != Seen.CATCHES_UP) {
-                idle.put(new MemberId(OTHERS[i]), NOW.minus(Duration.ofMinutes(10)));
-            }
-        }
-        Map<InstanceId, Sighting> lost = own.mode() == Mode.LOSS
-                ? Map.of(
-                        id(0),
-                        Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW),
-                        id(5),
-                        Sighting.once(Optional.of(id(5)), InstanceState.TERMINATED, false, NOW))
-                : Map.of();
-        return new Continuity(
-                own.mode().settled(),
-                Optional.empty(),
-                own.mode().notice(),
-                NOW.minusSeconds(60),
-                lost,
-                idle,
-                Optional.empty(),
-                // Long enough for the first in rank to take over, and not for the second.
-                own.mark() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
-                false,
-                false,
-                own.mode() == Mode.STILL_AT_RISK);
-    }
-
-    /** A cluster that answers at no address of the group is foreign. */
-    private static List<Member> ofTheOneWithQuorum(
-            Map<Address, PeerState> peers, List<Instance> instances, List<Member> members) {
-        List<PeerState> inGroup = Stream.concat(
-                        Stream.of(address(SELF)), instances.stream().flatMap(instance -> instance.address().stream()))
-                .flatMap(address -> Optional.ofNullable(peers.get(address)).stream())
-                .toList();
-        boolean first = inGroup.stream()
-                .anyMatch(state -> state instanceof HoldsData
-                        || (state instanceof Serving serving
-                                && !serving.cluster().equals(OTHER_CLUSTER)));
-        List<Serving> healthy = peers.values().stream()
-                .filter(Serving.class::isInstance)
-                .map(Serving.class::cast)
-                .filter(serving ->
-                        serving.healthy() && (first || serving.cluster().equals(OTHER_CLUSTER)))
-                .toList();
-        boolean onlyTheOther = healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
-        return onlyTheOther ? healthy.get(0).members() : List.copyOf(members);
-    }
-
-    private static void add(
-            int number,
-            Listed listed,
-            Fate fate,
-            Place place,
-            List<Member> members,
-            List<Instance> instances,
-            Map<MemberId, Sighting> sightings) {
-        if (place != Place.NOT_HELD) {
-            instances.add(instance(number, place));
-        }
-        if (listed != Listed.NOT) {
-            Member member = member(number, listed);
-            members.add(member);
-            sightings.put(member.id(), sighting(number, fate));
-        }
-    }
-
-    private static final Map<Listed, Map<Integer, Member>> MEMBERS = new ConcurrentHashMap<>();
 
     private static Member member(int number, Listed listed) {
-        return MEMBERS.computeIfAbsent(listed, any -> new ConcurrentHashMap<>())
-                .computeIfAbsent(number, any -> newMember(number, listed));
-    }
-
-    private static Member newMember(int number, Listed listed) {
         String name = switch (listed) {
             case UNNAMED, UNNAMED_LEARNER -> "";
-            case FOREIGN_NAME, FOREIGN_LEARNER -> "etcd" + number;
+            case FOREIGN, FOREIGN_LEARNER -> "etcd" + number;
             default -> id(number).value();
         };
-        boolean started = !name.isEmpty() && listed != Listed.NAMED_NEVER_STARTED;
-        Address address = listed == Listed.MOVED ? formerAddress(number) : address(number);
-        return new Member(
-                new MemberId(number),
-                name,
-                List.of(PeerUrl.of("http", address, 2380)),
-                started ? List.of("http://" + address + ":2379") : List.of(),
-                listed.learner());
+        boolean started = !name.isEmpty() && listed != Listed.NEVER_STARTED;
+        PeerUrl url = PeerUrl.of("http", listed == Listed.MOVED ? formerAddress(number) : address(number), 2380);
+        List<String> clientUrls = started ? List.of("http://" + url.host() + ":2379") : List.of();
+        return new Member(new MemberId(number), name, List.of(url), clientUrls, listed.learner());
     }
 
-    private static Sighting sighting(int number, Fate fate) {
+    private static Sighting sighting(int number, Ec2 ec2) {
         Optional<InstanceId> instance = Optional.of(id(number));
-        Instant long_ = NOW.minus(Duration.ofHours(1));
-        return switch (fate) {
-            case FINE -> new Sighting(instance, InstanceState.RUNNING, true, long_, NOW, 99);
+        Instant hourAgo = NOW.minus(Duration.ofHours(1));
+        return switch (ec2) {
+            case RUNNING -> new Sighting(instance, InstanceState.RUNNING, true, hourAgo, NOW, 99);
             case TERMINATED -> Sighting.once(instance, InstanceState.TERMINATED, false, NOW);
             // The first read is old enough, but the two reads are too close together.
-            case UNKNOWN_SHORTLY ->
+            case JUST_UNKNOWN ->
                 new Sighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
-            case UNKNOWN_LONG -> new Sighting(instance, InstanceState.NOT_FOUND, false, long_, NOW, 99);
-            case STOPPED_LONG -> new Sighting(instance, InstanceState.STOPPED, true, long_, NOW, 99);
-            case OUTSIDE_LONG -> new Sighting(instance, InstanceState.RUNNING, false, long_, NOW, 99);
-            case NEVER_WAS_SHORTLY ->
+            case UNKNOWN -> new Sighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
+            case STOPPED -> new Sighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
+            case DETACHED -> new Sighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
+            case JUST_NO_INSTANCE ->
                 new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
-            case NEVER_WAS -> new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, long_, NOW, 99);
+            case NO_INSTANCE -> new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
         };
     }
 
@@ -653,128 +478,31 @@ final class SmallWorlds {
             case LEAVING -> "Terminating:Wait";
             case WARM -> "Warmed:Running";
             case WARMING -> "Warmed:Pending:Wait";
-            default -> "InService";
+            case IN_SERVICE, NO_ADDRESS, TERMINATED, OUTSIDE -> "InService";
         };
-        return new Instance(
-                id(number),
-                Optional.of(new LifecycleState(lifecycle)),
-                place == Place.OVER ? InstanceState.TERMINATED : InstanceState.RUNNING,
-                place == Place.WITHOUT_ADDRESS ? Optional.empty() : Optional.of(address(number)),
-                Set.of(),
-                "a");
+        InstanceState state = place == Place.TERMINATED ? InstanceState.TERMINATED : InstanceState.RUNNING;
+        Optional<Address> address = place == Place.NO_ADDRESS ? Optional.empty() : Optional.of(address(number));
+        return new Instance(id(number), Optional.of(new LifecycleState(lifecycle)), state, address, Set.of(), "a");
     }
 
-    private static final Address[] ADDRESSES = Stream.of("0", "1", "2", "3", "4", "5")
-            .map(n -> Address.parse("10.0.0." + n))
-            .toArray(Address[]::new);
-
-    private static Address address(int number) {
-        return ADDRESSES[number];
-    }
-
-    private static Address formerAddress(int number) {
-        return FORMER_ADDRESSES[number];
-    }
-
-    private static final Address[] FORMER_ADDRESSES = Stream.of("0", "1", "2", "3", "4", "5")
-            .map(n -> Address.parse("10.0.1." + n))
-            .toArray(Address[]::new);
-
-    private static final InstanceId[] IDS = Stream.of("0", "1", "2", "3", "4", "5")
-            .map(n -> new InstanceId("i-0000000" + n))
-            .toArray(InstanceId[]::new);
-
-    private static InstanceId id(int number) {
-        return IDS[number];
+    private static PeerState forming(Stream<Integer> numbers) {
+        List<Member> list = numbers.map(it -> member(it, Listed.NEVER_STARTED)).toList();
+        return new PeerState.Forming(bootstrapId(list), list);
     }
 
     private static ClusterId bootstrapId(List<Member> members) {
         return BootstrapId.of(members.stream().map(Member::peerUrls).toList(), "etcd-cluster");
     }
 
-    /** The cluster as its members report it. */
-    private record Telling(ClusterId cluster, List<Member> members, boolean old) {
-        private static final long IN_STEP = 50_000;
-        private static final long BEHIND = 10;
+    private static InstanceId id(int number) {
+        return new InstanceId("i-0000000" + number);
+    }
 
-        PeerState state(int number, Seen seen, int others) {
-            return switch (seen) {
-                case LEADS -> serving(number, cluster, members, Optional.of(new MemberId(number)), true, IN_STEP);
-                case SERVES -> serving(number, cluster, members, Optional.of(Scene.LEADER_ELSEWHERE), true, IN_STEP);
-                case WITHOUT_QUORUM -> serving(number, cluster, members, Optional.empty(), false, IN_STEP);
-                case LEARNER -> learner(number, IN_STEP);
-                case CATCHES_UP, LAGS -> learner(number, BEHIND);
-                case OTHER_CLUSTER ->
-                    serving(
-                            number,
-                            SmallWorlds.OTHER_CLUSTER,
-                            List.of(member(number, Listed.VOTER)),
-                            Optional.of(new MemberId(number)),
-                            true,
-                            IN_STEP);
-                case HOLDS_DATA -> new HoldsData(cluster, members, "3.5.0");
-                case FORMS_WITH_US -> forming(true, others);
-                case FORMS_WITHOUT_US -> forming(false, others);
-                case NOT_SERVING -> new NotServing();
-                case SILENT -> new Silent("no answer");
-                case REJECTED -> new Rejected("certificate required");
-            };
-        }
+    private static Address address(int number) {
+        return new Address("10.0.0." + number);
+    }
 
-        private PeerState learner(int number, long index) {
-            return new Serving(
-                    cluster,
-                    new MemberId(number),
-                    List.of(),
-                    Optional.of(Scene.LEADER_ELSEWHERE),
-                    true,
-                    true,
-                    version(),
-                    clusterVersion(),
-                    2,
-                    index,
-                    Database.UNKNOWN,
-                    api());
-        }
-
-        private PeerState serving(
-                int number, ClusterId id, List<Member> told, Optional<MemberId> leader, boolean healthy, long index) {
-            return new Serving(
-                    id,
-                    new MemberId(number),
-                    told,
-                    leader,
-                    healthy,
-                    false,
-                    version(),
-                    clusterVersion(),
-                    2,
-                    index,
-                    Database.UNKNOWN,
-                    api());
-        }
-
-        private String version() {
-            return old ? "3.3.27" : "3.5.16";
-        }
-
-        private String clusterVersion() {
-            return old ? "3.3.0" : "3.5.0";
-        }
-
-        private Api api() {
-            return old ? Api.V2 : Api.V3;
-        }
-
-        private static PeerState forming(boolean withUs, int others) {
-            List<Member> list = new ArrayList<>();
-            for (int i = 0; i < others; i++) {
-                list.add(member(OTHERS[i], Listed.NAMED_NEVER_STARTED));
-            }
-            if (withUs) {
-                list.add(member(SELF, Listed.NAMED_NEVER_STARTED));
-            }
-            return new PeerState.Forming(bootstrapId(list), list);
-        }
+    private static Address formerAddress(int number) {
+        return new Address("10.0.1." + number);
     }
 }

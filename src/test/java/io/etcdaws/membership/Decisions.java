@@ -7,7 +7,6 @@ import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.LeaveToOther;
-import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteMark;
@@ -15,14 +14,16 @@ import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Update;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Formats a decision for comparison. */
-final class Golden {
-    private Golden() {}
+/** Reads the parts of a decision, and formats it for comparison. */
+final class Decisions {
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[a-z])(?=[A-Z])");
+
+    private Decisions() {}
 
     /** The kind of decision, such as {@code write new} or {@code wait for others}. */
     static String kind(Decision decision) {
@@ -45,7 +46,7 @@ final class Golden {
             return "hold " + hold.transition().name().toLowerCase(Locale.ROOT);
         }
         String name = decision.getClass().getSimpleName();
-        return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        return BETWEEN_WORDS.matcher(name).replaceAll(" ").toLowerCase(Locale.ROOT);
     }
 
     /** The content of the peers file, if the decision has any. */
@@ -57,42 +58,50 @@ final class Golden {
     }
 
     /** The entries of the file that is written, if one is. */
-    static List<String> file(Decision decision) {
-        return content(decision).stream()
-                .flatMap(content -> content.entries().stream())
-                .map(Entry::toString)
-                .toList();
+    static List<Entry> file(Decision decision) {
+        return content(decision).map(InitialCluster::entries).orElse(List.of());
+    }
+
+    /** The change that this node or another one makes. */
+    static Optional<MembershipChange> change(Decision decision) {
+        if (decision instanceof ChangeMembership made) {
+            return Optional.of(made.change());
+        }
+        return decision instanceof LeaveToOther left ? Optional.of(left.change()) : Optional.empty();
+    }
+
+    static Optional<String> waitingFor(Decision decision) {
+        if (decision instanceof Wait wait) {
+            return Optional.of(wait.waitingFor());
+        }
+        return decision instanceof HoldLifecycle hold ? Optional.of(hold.waitingFor()) : Optional.empty();
     }
 
     /** Formats a decision, with members as letters; see {@link Lines}. */
-    static String decision(Decision decision) {
+    static String format(Decision decision) {
         if (decision instanceof ChangeMembership change) {
-            return change(change.change());
+            return format(change.change());
         }
         if (decision instanceof LeaveToOther left) {
-            return "leave to " + letter(left.to()) + ": " + change(left.change());
+            return "leave to " + letter(left.to().id()) + ": " + format(left.change());
         }
         if (decision instanceof TransferLeadership move) {
-            return "transfer leadership to " + letter(move.to());
+            return "transfer leadership to " + letter(move.to().id());
         }
         return decision instanceof WriteMark write ? "write mark " + write.mark() : kind(decision);
     }
 
     static void assertDecides(String expected, Scene scene) {
         Decision decision = scene.decide();
-        assertEquals(expected, decision(decision), told(decision));
+        assertEquals(expected, format(decision), explanation(decision));
     }
 
-    private static String change(MembershipChange change) {
+    private static String format(MembershipChange change) {
         if (change instanceof Add) {
             return change.toString();
         }
-        String member = change.changedMember().map(Golden::letter).orElseThrow();
+        String member = change.changedMember().map(Decisions::letter).orElseThrow();
         return change.kind() + " " + member + (change instanceof Update update ? " to " + update.peerUrl() : "");
-    }
-
-    private static String letter(Member member) {
-        return letter(member.id());
     }
 
     private static String letter(MemberId id) {
@@ -100,21 +109,10 @@ final class Golden {
     }
 
     /** All the text that a decision shows to operators. */
-    static String told(Decision decision) {
-        List<String> told = new ArrayList<>();
-        told.add(decision.reason().why());
-        if (decision instanceof Wait wait) {
-            told.add("waiting for " + wait.waitingFor());
-            told.add(wait.wayOut());
-        }
-        if (decision instanceof HoldLifecycle hold) {
-            told.add("waiting for " + hold.waitingFor());
-            told.add(hold.wayOut());
-        }
-        if (decision instanceof Refuse refuse) {
-            told.add(refuse.wayOut());
-        }
-        told.addAll(decision.reason().evidence());
-        return String.join("\n", told);
+    static String explanation(Decision decision) {
+        String waiting =
+                waitingFor(decision).map(event -> "waiting for " + event).orElse("");
+        String evidence = String.join("\n", decision.reason().evidence());
+        return String.join("\n", decision.reason().why(), waiting, decision.wayOut(), evidence);
     }
 }
