@@ -86,7 +86,7 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
                     + ". Correct the configured name, or remove it");
         }
         List<Instance> all = new ArrayList<>(group.instances());
-        self.filter(it -> !isListed && new LifecycleState(it.lifecycleState()).standing() == Standing.NOT_YET)
+        self.filter(it -> !isListed && new LifecycleState(it.lifecycleState()).standing() == Standing.WARM_POOL)
                 .ifPresent(it -> all.add(toInstance(it.instanceId(), it.lifecycleState(), it.availabilityZone())));
         return new Group(group.name(), group.desiredCapacity(), all, group.clusterMark());
     }

@@ -185,7 +185,7 @@ final class LockedChange extends Work {
                 .handle((attempt, failure) -> {
                     if (failure != null) {
                         EtcdException why = EtcdException.of(failure);
-                        return why.kind() == Kind.NO_SPACE && basis.neverLosesQuorumBy(change)
+                        return why.kind() == Kind.NO_SPACE && change.neverCostsQuorum(basis)
                                 ? check(route)
                                 : done(lockRefused(why));
                     }

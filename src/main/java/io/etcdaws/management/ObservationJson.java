@@ -74,13 +74,13 @@ public final class ObservationJson {
         json.addProperty("address", address.host());
         json.addProperty("state", state.getClass().getSimpleName());
         json.addProperty("detail", state.describe());
-        state.toldCluster().ifPresent(cluster -> json.addProperty("cluster", cluster.toString()));
+        state.reportedCluster().ifPresent(cluster -> json.addProperty("cluster", cluster.toString()));
         if (state instanceof Serving serving) {
             json.addProperty("version", serving.version());
             json.addProperty("clusterVersion", serving.clusterVersion());
             json.addProperty("healthy", serving.healthy());
         }
-        state.toldCluster().ifPresent(cluster -> json.add("members", MembersJson.of(state.toldMembers())));
+        state.reportedCluster().ifPresent(cluster -> json.add("members", MembersJson.of(state.reportedMembers())));
         return json;
     }
 }

@@ -48,7 +48,6 @@ public record Address(String host) implements Comparable<Address> {
         }
     }
 
-    /** Whether this is an IPv6 address. */
     public boolean isIpv6() {
         return host.indexOf(':') >= 0;
     }

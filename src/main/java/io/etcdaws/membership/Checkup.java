@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Examines this node and its cluster, for {@code etcd-aws doctor}. */
 public final class Checkup {
@@ -66,6 +65,8 @@ public final class Checkup {
         checkup.checkNodes();
         checkup.checkMachine();
         checkup.checkData();
+        checkup.checkDatabase();
+        checkup.checkBackups();
         return checkup.checks;
     }
 
@@ -138,7 +139,7 @@ public final class Checkup {
 
     private void checkNodes() {
         for (Instance instance : seen.group().expected()) {
-            PeerState state = instance.address().map(seen.peers()::get).orElse(PeerState.Silent.NOT_ASKED);
+            PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
             if (state instanceof Serving serving) {
                 if (!serving.healthy() && !serving.database().corrupt()) {
                     fail(
@@ -162,7 +163,7 @@ public final class Checkup {
             }
         }
         end("nodes", "etcd on each node answers this one, and is connected to the others");
-        if (ClusterFinder.find(seen) instanceof ClusterFinder.Nothing) {
+        if (ClusterFinder.find(seen).kind() == Found.Kind.NOTHING) {
             fail(
                     "cluster",
                     "no member of a cluster answers",
@@ -183,11 +184,7 @@ public final class Checkup {
     }
 
     private void checkVersions() {
-        List<String> versions = seen.peers().values().stream()
-                .flatMap(state -> state instanceof Serving serving ? Stream.of(serving.version()) : Stream.empty())
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> versions = seen.etcdVersions();
         versions.stream()
                 .filter(version -> !Defragmentation.isSafe(version))
                 .forEach(version -> fail(
@@ -239,43 +236,36 @@ public final class Checkup {
         } else if (onDisk.isEmpty()) {
             fail(
                     "data",
-                    "this node has " + Describe.data(seen.dataDirectory()),
+                    Describe.ownData(seen.dataDirectory()),
                     "run this as root, and set etcd.data-dir to the directory that etcd uses");
         } else if (seen.ownEtcd() instanceof Serving serving
                 && !serving.self().equals(onDisk.get().member())) {
             fail("data", "etcd on this node uses other data", "set etcd.data-dir to the directory that etcd uses");
         }
-        end("data", "this node has " + Describe.data(seen.dataDirectory()));
-        checkDatabase();
+        end("data", Describe.ownData(seen.dataDirectory()));
+    }
+
+    private void checkBackups() {
         Backups backups = facts.backups();
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
         }
-        end(
-                "snapshots",
-                backups.newest().map(newest -> "the newest is " + newest).orElse(""));
-        if (facts.backups().newest().isPresent()
-                && facts.lastDrill()
-                        .filter(last -> last.plus(MOST_WITHOUT_DRILL).isAfter(facts.now()))
-                        .isEmpty()) {
-            fail(
-                    "restore drill",
-                    facts.lastDrill()
-                            .map(last -> "no snapshot was restored in a drill since " + last)
-                            .orElse("no snapshot was ever restored in a drill"),
-                    "etcd-aws snapshot verify");
+        end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
+        Instant drill = facts.lastDrill().orElse(null);
+        boolean recent = drill != null && drill.plus(MOST_WITHOUT_DRILL).isAfter(facts.now());
+        if (backups.newest().isPresent() && !recent) {
+            String finding = drill == null
+                    ? "no snapshot was ever restored in a drill"
+                    : "no snapshot was restored in a drill since " + drill;
+            fail("restore drill", finding, "etcd-aws snapshot verify");
         }
-        end(
-                "restore drill",
-                facts.lastDrill()
-                        .map(last -> "the last one was good, on " + last)
-                        .orElse("none is due yet"));
+        end("restore drill", drill == null ? "none is due yet" : "the last one was good, on " + drill);
     }
 
     private void checkDatabase() {
-        long largest = seen.peers().values().stream()
-                .mapToLong(state ->
-                        state instanceof Serving serving ? serving.database().size() : 0)
+        long largest = seen.peers(Serving.class)
+                .map(Serving::database)
+                .mapToLong(Database::size)
                 .max()
                 .orElse(0);
         if (facts.quota().isPresent()

@@ -1,6 +1,8 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.Found.Kind;
 import io.etcdaws.membership.PeerState.HoldsData;
+import io.etcdaws.membership.PeerState.MemberWithData;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
@@ -13,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,52 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class ClusterFinder {
     private ClusterFinder() {}
 
-    /** The result. */
-    sealed interface Found {}
-
-    /** No member answers. */
-    record Nothing() implements Found {}
-
-    /** One cluster has quorum. */
-    record Quorate(ClusterView view) implements Found {}
-
-    /**
-     * Members of one cluster answer, but it has no quorum.
-     *
-     * @param view the most recent member list; it may be outdated
-     */
-    record WithoutQuorum(ClusterView view) implements Found {}
-
-    /**
-     * Members of more than one cluster answer: two have quorum, or none has.
-     *
-     * @param serving whether they have quorum
-     */
-    record Several(Set<ClusterId> ids, boolean serving) implements Found {
-        static final String WAY_OUT =
-                "find out which cluster has the data that you need, and stop etcd on the members of the others";
-    }
-
-    /** A cluster has quorum, but neither its leader nor an agreeing majority sent a member list. */
-    record Disagreeing(ClusterId id) implements Found {}
-
     static Found find(Observation observation) {
         // Sorted, so that the same observation always gives the same result.
         Map<Address, PeerState> peers = new TreeMap<>(observation.peers());
         Set<ClusterId> own = clustersOfTheGroup(observation);
         List<PeerState> answers = peers.values().stream()
-                .filter(state -> state.toldCluster().map(own::contains).orElse(true))
+                .filter(state -> state.reportedCluster().map(own::contains).orElse(true))
                 .toList();
-        List<Serving> serving = only(answers, Serving.class);
-        Set<ClusterId> withQuorum =
-                serving.stream().filter(Serving::healthy).map(Serving::cluster).collect(Collectors.toSet());
-        if (withQuorum.size() > 1) {
-            return new Several(sorted(withQuorum), true);
-        }
-        if (withQuorum.size() == 1) {
-            return quorate(withQuorum.iterator().next(), serving, peers);
-        }
-        return withoutQuorum(serving, only(answers, HoldsData.class), peers);
+        List<Serving> healthy =
+                only(answers, Serving.class).filter(Serving::healthy).toList();
+        return healthy.isEmpty() ? withoutQuorum(answers, peers) : withQuorum(healthy, peers);
     }
 
     /**
@@ -76,11 +41,7 @@ final class ClusterFinder {
      */
     static Set<ClusterId> clustersOfTheGroup(Observation observation) {
         Set<ClusterId> clusters = new HashSet<>(observation.group().clusters(observation.peers(), observation.self()));
-        observation
-                .group()
-                .clusterMark()
-                .filter(mark -> !mark.forming())
-                .ifPresent(mark -> clusters.removeIf(mark::replaces));
+        observation.mark().filter(mark -> !mark.forming()).ifPresent(mark -> clusters.removeIf(mark::replaces));
         return clusters;
     }
 
@@ -92,25 +53,22 @@ final class ClusterFinder {
         return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static Found quorate(ClusterId id, List<Serving> all, Map<Address, PeerState> peers) {
-        List<Serving> healthy = all.stream()
-                .filter(peer -> peer.healthy() && peer.cluster().equals(id))
-                .toList();
-        return leader(healthy)
+    private static Found withQuorum(List<Serving> healthy, Map<Address, PeerState> peers) {
+        List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
+        if (ids.size() > 1) {
+            return new Found(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
+        }
+        Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
-                .<Found>map(source -> new Quorate(view(id, source.members(), source.leader(), peers)))
-                .orElseGet(() -> new Disagreeing(id));
+                .map(source -> view(source.cluster(), source.members(), source.leader(), peers));
+        return new Found(view.isPresent() ? Kind.QUORUM : Kind.NO_RELIABLE_LIST, ids, view);
     }
 
     /** The leader with the latest term, because a former leader may not have noticed that it was replaced. */
     private static Optional<Serving> leader(List<Serving> healthy) {
-        long term = healthy.stream()
-                .filter(Serving::leads)
-                .mapToLong(Serving::term)
-                .max()
-                .orElse(0);
-        return onlyList(healthy.stream()
-                .filter(Serving::leads)
+        List<Serving> leaders = healthy.stream().filter(Serving::leads).toList();
+        long term = leaders.stream().mapToLong(Serving::term).max().orElse(0);
+        return firstIfAllAgree(leaders.stream()
                 .filter(source -> source.term() == term)
                 .filter(source ->
                         source.members().stream().anyMatch(member -> member.id().equals(source.self())))
@@ -118,52 +76,46 @@ final class ClusterFinder {
     }
 
     /** The first source, if all sources list the same members. */
-    private static Optional<Serving> onlyList(List<Serving> sources) {
+    private static Optional<Serving> firstIfAllAgree(List<Serving> sources) {
         return sources.stream()
                 .findFirst()
                 .filter(first -> sources.stream().allMatch(source -> sameMembers(source.members(), first.members())));
     }
 
     private static Optional<Serving> agreedByMajority(List<Serving> healthy) {
-        return onlyList(healthy.stream()
-                .filter(source -> {
-                    List<Member> voters =
-                            source.members().stream().filter(Member::voter).toList();
-                    long agreeing = healthy.stream()
-                            .filter(peer -> sameMembers(peer.members(), source.members()))
-                            .filter(peer ->
-                                    voters.stream().anyMatch(voter -> voter.id().equals(peer.self())))
-                            .map(Serving::self)
-                            .distinct()
-                            .count();
-                    return !voters.isEmpty() && agreeing >= ClusterView.quorumOf(voters.size());
-                })
+        return firstIfAllAgree(healthy.stream()
+                .filter(it -> hasMajority(it.members(), healthy))
                 .toList());
+    }
+
+    private static boolean hasMajority(List<Member> list, List<Serving> healthy) {
+        List<MemberId> voters =
+                list.stream().filter(Member::voter).map(Member::id).toList();
+        Stream<Serving> agreeing = healthy.stream().filter(peer -> sameMembers(peer.members(), list));
+        long votes =
+                agreeing.map(Serving::self).filter(voters::contains).distinct().count();
+        return votes >= ClusterView.quorumOf(voters.size());
     }
 
     static boolean sameMembers(List<Member> one, List<Member> other) {
         return one.size() == other.size() && new HashSet<>(one).equals(new HashSet<>(other));
     }
 
-    private static Found withoutQuorum(
-            List<Serving> serving, List<HoldsData> holdingData, Map<Address, PeerState> peers) {
-        Set<ClusterId> ids = Stream.concat(
-                        serving.stream().map(Serving::cluster),
-                        holdingData.stream().map(HoldsData::cluster))
-                .collect(Collectors.toSet());
-        if (ids.isEmpty()) {
-            return new Nothing();
+    private static Found withoutQuorum(List<PeerState> answers, Map<Address, PeerState> peers) {
+        List<ClusterId> ids = only(answers, MemberWithData.class)
+                .map(MemberWithData::cluster)
+                .distinct()
+                .toList();
+        if (ids.size() != 1) {
+            return new Found(ids.isEmpty() ? Kind.NOTHING : Kind.SEVERAL_WITHOUT_QUORUM, ids, Optional.empty());
         }
-        if (ids.size() > 1) {
-            return new Several(sorted(ids), false);
-        }
-        List<Member> members = serving.stream()
+        List<Member> members = only(answers, Serving.class)
                 .filter(peer -> !peer.members().isEmpty())
                 .max(Comparator.comparingLong(Serving::term).thenComparingLong(Serving::index))
                 .map(Serving::members)
-                .or(() -> holdingData.stream().map(HoldsData::members).findFirst())
+                .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
                 .orElse(List.of());
-        return new WithoutQuorum(view(ids.iterator().next(), members, Optional.empty(), peers));
+        return new Found(Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers)));
     }
 
     private static ClusterView view(
@@ -228,18 +180,11 @@ final class ClusterFinder {
 
     private static PeerState asSeenOf(Member member, ClusterId cluster, PeerState state) {
         // If another instance has the address now, another member answers there.
-        boolean anotherMember = state instanceof Serving serving
-                && !(serving.self().equals(member.id()) && serving.cluster().equals(cluster));
+        boolean anotherMember = state instanceof Serving && !isMember(state, member.id(), cluster);
         return anotherMember ? new NotServing() : state;
     }
 
-    private static <T> List<T> only(Collection<PeerState> states, Class<T> type) {
-        return states.stream().filter(type::isInstance).map(type::cast).toList();
-    }
-
-    private static Set<ClusterId> sorted(Set<ClusterId> ids) {
-        Set<ClusterId> sorted = new TreeSet<>(Comparator.comparing(ClusterId::toString));
-        sorted.addAll(ids);
-        return sorted;
+    private static <T> Stream<T> only(Collection<PeerState> states, Class<T> type) {
+        return states.stream().filter(type::isInstance).map(type::cast);
     }
 }

@@ -1,10 +1,6 @@
 package io.etcdaws.membership;
 
-/**
- * The id of an etcd cluster: an unsigned 64-bit number, derived by etcd from the initial cluster and its token.
- *
- * @param value the bits of the number
- */
+/** The id of an etcd cluster: an unsigned 64-bit number, derived by etcd from the initial cluster and its token. */
 public record ClusterId(long value) {
     /** Reads the decimal spelling of etcd's v3 API. */
     public static ClusterId parseDecimal(String text) {

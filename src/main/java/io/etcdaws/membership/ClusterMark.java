@@ -137,15 +137,10 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
      * short.
      */
     ClusterMark withFenced(InstanceId instance, Group group) {
-        return new ClusterMark(
-                cluster,
-                replaced,
-                forming,
-                restore.map(it -> new Restore(
-                        it.on(),
-                        Stream.concat(it.fenced().stream().filter(group::mayReturn), Stream.of(instance))
-                                .toList(),
-                        it.replace())));
+        return new ClusterMark(cluster, replaced, forming, restore.map(it -> {
+            Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
+            return new Restore(it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
+        }));
     }
 
     /** The mark after a cluster has started to serve. It may differ from the one that was forming. */

@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 /**
  * A cluster as seen in one round.
  *
- * @param id the cluster
  * @param members its members, sorted by id
- * @param leader the leader
  * @param states what a probe saw of each member
  * @param moved the members that serve at another address than their peer URLs say, so that the others cannot
  *     connect to them
@@ -36,7 +34,6 @@ public record ClusterView(
         moved = Set.copyOf(moved);
     }
 
-    /** The size of a quorum. */
     public static int quorumOf(int voters) {
         return voters / 2 + 1;
     }
@@ -67,7 +64,7 @@ public record ClusterView(
     }
 
     /** Whether the member is healthy and the others can connect to it. */
-    boolean inReach(Member member) {
+    boolean isReachable(Member member) {
         return healthy(member) && !moved.contains(member.id());
     }
 
@@ -78,7 +75,7 @@ public record ClusterView(
     /** Counts the healthy voters that can connect to each other, plus some more. A single voter needs no connection. */
     private int healthyOf(List<Member> voters, int more) {
         return (int) voters.stream()
-                .filter(voter -> voters.size() + more == 1 ? healthy(voter) : inReach(voter))
+                .filter(voter -> voters.size() + more == 1 ? healthy(voter) : isReachable(voter))
                 .count();
     }
 
@@ -88,10 +85,7 @@ public record ClusterView(
 
     /** Whether the member is healthy and up to date with the leader. */
     boolean hasCaughtUp(Member member) {
-        Optional<Long> ofLeader = members.stream()
-                .filter(this::leads)
-                .flatMap(it -> index(it).stream())
-                .findFirst();
+        Optional<Long> ofLeader = leader.flatMap(this::find).flatMap(this::index);
         Optional<Long> own = index(member);
         return member.started()
                 && ofLeader.isPresent()
@@ -151,21 +145,6 @@ public record ClusterView(
     public boolean keepsQuorumWhileAway(Member voter) {
         // The other voters are already connected.
         return votersExcept(voter).stream().filter(this::healthy).count() >= quorumOf(voters().size());
-    }
-
-    /**
-     * Whether a change cannot cost the quorum, whatever other changes are made at the same time. Such a change never
-     * reduces {@code 2 * healthy voters - all voters}.
-     */
-    public boolean neverLosesQuorumBy(MembershipChange change) {
-        if (change instanceof MembershipChange.Add add) {
-            return add.learner();
-        }
-        if (change instanceof MembershipChange.Remove remove) {
-            return !(stateOf(remove.member()) instanceof PeerState.Serving);
-        }
-        // Only healthy learners are promoted.
-        return change instanceof MembershipChange.Promote;
     }
 
     List<Member> votersExcept(Member member) {

@@ -1,7 +1,5 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterFinder.Quorate;
-import io.etcdaws.membership.ClusterFinder.WithoutQuorum;
 import io.etcdaws.membership.Condition.Kind;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Policy.Role;
@@ -22,10 +20,12 @@ public final class Conditions {
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
     private final Observation observation;
+    private final Group group;
     private final List<Condition> conditions = new ArrayList<>();
 
     private Conditions(Observation observation) {
         this.observation = observation;
+        this.group = observation.group();
     }
 
     /** All conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
@@ -33,7 +33,7 @@ public final class Conditions {
         Conditions conditions = new Conditions(observation);
         conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
-            conditions.ofMember();
+            conditions.checkAsMember();
         }
         return conditions.conditions.stream()
                 .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
@@ -50,30 +50,26 @@ public final class Conditions {
                 .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
-    private void ofMember() {
+    private void checkAsMember() {
         checkFewZones();
         checkVoidBootstrap();
-        markRefused();
+        checkMarkRefused();
         checkEtcdHangs();
-        boolean corrupt = observation.peers().values().stream()
-                .anyMatch(state ->
-                        state instanceof Serving serving && serving.database().corrupt());
-        if (corrupt) {
+        if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
             reportCorruption();
             return;
         }
-        if (ClusterFinder.find(observation) instanceof Quorate quorate) {
-            ClusterView view = quorate.view();
+        Found found = ClusterFinder.find(observation);
+        found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);
-            markDiffers(view);
-        } else if (ClusterFinder.find(observation) instanceof WithoutQuorum without) {
-            checkNoQuorum(without.view());
-            movedWithoutQuorum(without.view());
-        }
+            checkMark(view);
+        });
+        found.withoutQuorum().ifPresent(this::checkNoQuorum);
+        found.withoutQuorum().ifPresent(this::checkMovedVoters);
     }
 
     private void checkEtcdHangs() {
@@ -147,12 +143,12 @@ public final class Conditions {
     }
 
     private void checkSeveralClusters() {
-        Set<ClusterId> clusters = observation.group().clusters(observation.peers(), observation.self());
+        Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(
                     Kind.SEVERAL_CLUSTERS,
-                    "group " + observation.group().name() + " has members of more than one cluster: " + ids(clusters),
-                    ClusterFinder.Several.WAY_OUT);
+                    "group " + group.name() + " has members of more than one cluster: " + ids(clusters),
+                    Found.WAY_OUT_OF_SEVERAL);
         }
     }
 
@@ -165,9 +161,7 @@ public final class Conditions {
             return;
         }
         Set<ClusterId> others = new HashSet<>(ClusterFinder.clustersOfTheGroup(observation));
-        observation.peers().values().stream()
-                .filter(PeerState.Forming.class::isInstance)
-                .forEach(state -> others.add(((PeerState.Forming) state).cluster()));
+        observation.peers(PeerState.Forming.class).forEach(peer -> others.add(peer.cluster()));
         others.remove(own.cluster());
         if (others.isEmpty() && Forming.canForm(own.members(), observation)) {
             return;
@@ -181,7 +175,7 @@ public final class Conditions {
                 Forming.WAY_OUT_OF_FORMING);
     }
 
-    private void movedWithoutQuorum(ClusterView view) {
+    private void checkMovedVoters(ClusterView view) {
         List<String> moved = view.voters().stream()
                 .flatMap(voter -> movedTo(voter).stream().map(address -> voter + " is now at " + address))
                 .toList();
@@ -197,7 +191,7 @@ public final class Conditions {
 
     private Optional<Address> movedTo(Member voter) {
         return InstanceId.fromName(voter.name())
-                .flatMap(observation.group()::find)
+                .flatMap(group::find)
                 .filter(instance -> voter.peerUrls().stream().noneMatch(url -> instance.isAt(url.host())))
                 .flatMap(Instance::address);
     }
@@ -219,10 +213,9 @@ public final class Conditions {
         if (outside) {
             add(
                     Kind.OUTSIDE_GROUP,
-                    member + " serves, but its instance " + instance.get() + " is not in group "
-                            + observation.group().name(),
+                    member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
                     "aws autoscaling attach-instances --auto-scaling-group-name "
-                            + observation.group().name() + " --instance-ids " + instance.get()
+                            + group.name() + " --instance-ids " + instance.get()
                             + ". If it should leave the cluster: etcdctl member remove " + member.id());
         }
     }
@@ -249,13 +242,12 @@ public final class Conditions {
                 versions.merge(version, member.toString(), (some, more) -> some + ", " + more);
             }
         }
-        if (versions.size() > 1 && !follow(versions.firstKey(), versions.lastKey())) {
+        if (versions.size() > 1 && !areConsecutive(versions.firstKey(), versions.lastKey())) {
             add(
                     Kind.VERSION_SKEW,
                     "the members run etcd versions that are not supported in one cluster: "
                             + versions.entrySet().stream()
-                                    .map(one -> one.getKey().major() + "."
-                                            + one.getKey().minor() + " (" + one.getValue() + ")")
+                                    .map(one -> one.getKey() + " (" + one.getValue() + ")")
                                     .collect(Collectors.joining(", ")),
                     "upgrade all members to the same version, one minor version at a time:"
                             + " https://etcd.io/docs/latest/upgrades/upgrading-etcd/");
@@ -263,55 +255,50 @@ public final class Conditions {
     }
 
     /** Versions 2.3 and 3.0 are consecutive. */
-    private static boolean follow(EtcdVersion oldest, EtcdVersion newest) {
+    private static boolean areConsecutive(EtcdVersion oldest, EtcdVersion newest) {
         return oldest.major() == newest.major()
                 ? newest.minor() - oldest.minor() <= 1
                 : oldest.equals(new EtcdVersion(2, 3)) && newest.equals(new EtcdVersion(3, 0));
     }
 
     private void checkFewZones() {
-        List<Instance> expected = observation.group().expected();
+        List<Instance> expected = group.expected();
         Set<String> zones = expected.stream().map(Instance::zone).collect(Collectors.toCollection(TreeSet::new));
         if (expected.size() > 1 && zones.size() < 2) {
             add(
                     Kind.FEW_ZONES,
-                    "all instances of group " + observation.group().name() + " are in one availability zone, "
+                    "all instances of group " + group.name() + " are in one availability zone, "
                             + String.join("", zones),
                     "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
                             + " --auto-scaling-group-name "
-                            + observation.group().name()
+                            + group.name()
                             + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET");
         }
     }
 
     private void checkEvenVoters(ClusterView view) {
         int voters = view.voters().size();
-        if (voters % 2 == 0 && asTheGroupWants(view)) {
+        if (voters % 2 == 0 && matchesGroup(view)) {
             add(
                     Kind.EVEN_VOTERS,
                     voters + " voters tolerate no more failures than " + (voters - 1),
-                    "aws autoscaling set-desired-capacity --auto-scaling-group-name "
-                            + observation.group().name() + " --desired-capacity " + (voters + 1));
+                    "aws autoscaling set-desired-capacity --auto-scaling-group-name " + group.name()
+                            + " --desired-capacity " + (voters + 1));
         }
     }
 
     /** Whether the group is complete and each instance has exactly one voter. */
-    private boolean asTheGroupWants(ClusterView view) {
-        Group group = observation.group();
+    private boolean matchesGroup(ClusterView view) {
         Set<InstanceId> expected = group.expected().stream().map(Instance::id).collect(Collectors.toSet());
         Set<InstanceId> members = new HashSet<>();
-        view.voters()
-                .forEach(
-                        voter -> observation.instanceOf(voter).map(Instance::id).ifPresent(members::add));
+        view.voters().forEach(voter -> observation.instanceOf(voter).ifPresent(it -> members.add(it.id())));
         return view.members().size() == members.size()
                 && members.equals(expected)
                 && expected.size() == group.desiredCapacity();
     }
 
-    private void markDiffers(ClusterView view) {
-        observation
-                .group()
-                .clusterMark()
+    private void checkMark(ClusterView view) {
+        group.clusterMark()
                 .filter(mark -> !mark.names(view.id()))
                 .ifPresent(mark -> add(
                         Kind.MARK_DIFFERS,
@@ -319,12 +306,11 @@ public final class Conditions {
                         Describe.toChangeMark(mark, view.id())));
     }
 
-    private void markRefused() {
+    private void checkMarkRefused() {
         if (observation.continuity().markRefused()) {
             add(
                     Kind.MARK_REFUSED,
-                    "AWS does not allow this node to tag group "
-                            + observation.group().name() + " with its cluster",
+                    "AWS does not allow this node to tag group " + group.name() + " with its cluster",
                     "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the group's tag"
                             + " (group.cluster-tag) yourself");
         }

@@ -56,4 +56,12 @@ public record DataDirectory(Content content, Optional<Identity> identity, Option
     Optional<InstanceId> copiedFrom(InstanceId self) {
         return holdsData() ? writtenOn.filter(instance -> !instance.equals(self)) : Optional.empty();
     }
+
+    Optional<ClusterId> cluster() {
+        return identity.map(Identity::cluster);
+    }
+
+    boolean isOf(Member member) {
+        return identity.map(Identity::member).equals(Optional.of(member.id()));
+    }
 }

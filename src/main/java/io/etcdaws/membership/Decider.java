@@ -1,10 +1,5 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterFinder.Disagreeing;
-import io.etcdaws.membership.ClusterFinder.Found;
-import io.etcdaws.membership.ClusterFinder.Quorate;
-import io.etcdaws.membership.ClusterFinder.Several;
-import io.etcdaws.membership.ClusterFinder.WithoutQuorum;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Refuse;
@@ -53,7 +48,7 @@ public final class Decider {
     }
 
     private Optional<Decision> refuseSeveralClusters(Found found) {
-        return found instanceof Several several && several.serving() ? Optional.of(several(several)) : Optional.empty();
+        return found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters(found)) : Optional.empty();
     }
 
     /** Completes the launch hook of a new instance in the warm pool, because it only joins when it leaves the pool. */
@@ -64,137 +59,110 @@ public final class Decider {
         }
         return observation
                 .lifecycle()
-                .filter(state -> state.standing() == LifecycleState.Standing.NOT_YET)
+                .filter(state -> state.standing() == LifecycleState.Standing.WARM_POOL)
                 .filter(state -> state.waitsAt(Transition.LAUNCHING))
                 .map(state -> new CompleteLifecycle(
                         Transition.LAUNCHING,
-                        new Reason(
-                                Rule.COMPLETE_LAUNCH,
+                        Rule.COMPLETE_LAUNCH.because(
                                 "this instance goes to the warm pool; it joins the cluster when it leaves the pool",
-                                List.of("lifecycle state: " + state))));
+                                "lifecycle state: " + state)));
     }
 
     /** Decides for a node that is not terminating, after the group's answer was confirmed. */
     private Decision decideByClusterState(Found found) {
-        if (found instanceof Several several) {
-            return several(several);
-        }
-        if (found instanceof Quorate quorate) {
-            return Leaving.decideIfAtRisk(quorate.view(), observation, policy)
-                    .orElseGet(() -> withQuorum(quorate.view()));
-        }
-        if (found instanceof Disagreeing disagreeing) {
-            return waitForReliableList(disagreeing);
-        }
-        if (found instanceof WithoutQuorum without) {
-            return withoutQuorum(without.view());
-        }
-        return observation.dataDirectory().holdsData()
-                ? restart("no other etcd answers")
-                : Forming.decide(observation, policy);
+        return switch (found.kind()) {
+            case QUORUM -> {
+                ClusterView view = found.view().orElseThrow();
+                yield Leaving.decideIfAtRisk(view, observation, policy).orElseGet(() -> withQuorum(view));
+            }
+            case NO_QUORUM -> withoutQuorum(found.view().orElseThrow());
+            case NO_RELIABLE_LIST -> waitForReliableList(found.ids().get(0));
+            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> decideForSeveralClusters(found);
+            case NOTHING ->
+                observation.dataDirectory().holdsData()
+                        ? restart("no other etcd answers")
+                        : Forming.decide(observation, policy);
+        };
     }
 
     private Decision withQuorum(ClusterView view) {
         Optional<Member> own = Self.in(view, observation);
         if (own.isEmpty()) {
-            return belongsElsewhere(view)
+            Optional<ClusterId> ofData = observation.dataDirectory().cluster();
+            return ofData.isPresent() && !ofData.get().equals(view.id())
                     ? restart("its cluster is not " + view.id() + ", which serves in this group, but nothing says"
                             + " that it was replaced")
                     : Joining.decide(view, observation, policy);
         }
-        if (!own.get().started() && !hasDataOf(own.get())) {
+        if (!own.get().started() && !observation.dataDirectory().isOf(own.get())) {
             return startAsAddedMember(own.get(), view);
         }
-        return observation.dataDirectory().isEmpty() ? replace(own.get(), view) : continueAsMember(own.get(), view);
-    }
-
-    private boolean belongsElsewhere(ClusterView view) {
-        return observation
-                .dataDirectory()
-                .identity()
-                .filter(own -> !own.cluster().equals(view.id()))
-                .isPresent();
-    }
-
-    private boolean hasDataOf(Member member) {
-        return observation
-                .dataDirectory()
-                .identity()
-                .filter(own -> own.member().equals(member.id()))
-                .isPresent();
+        return observation.dataDirectory().isEmpty()
+                ? replaceLostDisk(own.get(), view)
+                : continueAsMember(own.get(), view);
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {
         WritePeersFile file = fileOfMember(own, view);
         return policy.periodic()
                 .filter(periodic -> observation.continuity().settled() && view.healthy(own))
-                .map(periodic -> PeriodicRules.decide(own, view, file.content(), observation, policy, periodic))
+                .map(periodic -> new PeriodicRules(own, view, observation, policy, periodic).decide(file.content()))
                 .orElse(file);
     }
 
     private WritePeersFile fileOfMember(Member own, ClusterView view) {
         return new WritePeersFile(
                 InitialClusters.toFormAgain(view, observation, policy),
-                new Reason(
-                        Rule.CONTINUE_AS_MEMBER,
+                Rule.CONTINUE_AS_MEMBER.because(
                         observation.ownEtcdHangs()
                                 ? "this node is a member of the cluster, but its etcd does not answer"
                                 : "this node is a member of the cluster, so etcd continues with its data",
-                        List.of("listed as " + own.details())));
+                        "listed as " + own.details()));
     }
 
-    private Decision replace(Member own, ClusterView view) {
+    private Decision replaceLostDisk(Member own, ClusterView view) {
         String lost = "this node's data directory is empty, but the cluster still lists it as a member";
-        // No firewall can explain silence at the node's own address: etcd hangs.
+        // Only a refused connection proves that no etcd runs here. Silence means that it hangs.
         PeerState here = observation.ownEtcd();
-        if (mayRun(here) || !Removal.dark(own, view)) {
+        if (!(here instanceof NotServing) || !Removal.dark(own, view)) {
             return Wait.untilSafe(
                     "etcd on this node to stop",
                     here instanceof Serving
                             ? "if etcd keeps its data in another directory, set etcd.data-dir to it. If the data was"
                                     + " deleted while etcd ran, stop etcd on this node"
                             : "stop etcd on this node",
-                    new Reason(
-                            Rule.REPLACE_LOST_DISK,
-                            lost + ", and etcd may still run here",
-                            List.of(here.describe(), Describe.member(own, view))));
+                    Rule.REPLACE_LOST_DISK.because(
+                            lost + ", and etcd may still run here", here.describe(), Describe.member(own, view)));
         }
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isPresent()) {
             return Wait.untilSafe(
                     "enough healthy voters to remove this node's old member",
                     "start the other members first",
-                    new Reason(Rule.REPLACE_LOST_DISK, lost, List.of(guard.get())));
+                    Rule.REPLACE_LOST_DISK.because(lost, guard.get()));
         }
         return new ChangeMembership(
                 new Remove(own),
                 view,
-                new Reason(
-                        Rule.REPLACE_LOST_DISK,
+                Rule.REPLACE_LOST_DISK.because(
                         lost + ". The old member must be removed first, because a member must never return without"
                                 + " its votes",
-                        List.of("etcd.data-dir is configured and contains no member")));
-    }
-
-    /** Whether etcd may run on this node, even if it hangs. Only a refused connection proves that it does not. */
-    private static boolean mayRun(PeerState here) {
-        return !(here instanceof NotServing);
+                        "etcd.data-dir is configured and contains no member"));
     }
 
     private Decision startAsAddedMember(Member own, ClusterView view) {
-        return ofAnother(own, view).orElseGet(() -> fileOfListed(own, view));
+        return waitIfDataMayBeForeign(own, view).orElseGet(() -> writeFileToJoin(own, view));
     }
 
     /** Waits if the data may belong to another member: etcd would continue as that one and ignore the peers file. */
-    private Optional<Decision> ofAnother(Member own, ClusterView view) {
+    private Optional<Decision> waitIfDataMayBeForeign(Member own, ClusterView view) {
         PeerState here = observation.peers().getOrDefault(observation.self().address(), new NotServing());
         List<String> evidence = List.of("listed as " + own.details(), here.describe());
         if (ClusterFinder.waitsFor(here).filter(id -> !id.equals(view.id())).isPresent()) {
             return Optional.of(Wait.untilSafe(
                     "etcd on this node to stop",
                     "stop etcd on this node, move its data directory away, and start it again",
-                    new Reason(
-                            Rule.START_AS_ADDED_MEMBER,
+                    Rule.START_AS_ADDED_MEMBER.because(
                             "the cluster lists this node, but the etcd that runs here belongs to another cluster",
                             evidence)));
         }
@@ -204,8 +172,7 @@ public final class Decider {
             return Optional.of(Wait.untilSafe(
                     "etcd to start on this node",
                     "start etcd. If it keeps failing, move its data directory away and start it again",
-                    new Reason(
-                            Rule.START_AS_ADDED_MEMBER,
+                    Rule.START_AS_ADDED_MEMBER.because(
                             "the peers file is in place, but etcd does not run; its data may belong to a removed"
                                     + " member or another cluster",
                             evidence)));
@@ -213,24 +180,21 @@ public final class Decider {
         return Optional.empty();
     }
 
-    private Decision fileOfListed(Member own, ClusterView view) {
+    private Decision writeFileToJoin(Member own, ClusterView view) {
         if (!hasVersion(view)) {
             return Wait.untilSafe(
                     "cluster " + view.id() + " to report its version",
                     "start the other members that have its data. If you restore a snapshot, do so on one node only;"
                             + " the others then join",
-                    new Reason(
-                            Rule.START_AS_ADDED_MEMBER,
-                            "etcd cannot join a cluster before that",
-                            List.of("listed as " + own.details())));
+                    Rule.START_AS_ADDED_MEMBER.because(
+                            "etcd cannot join a cluster before that", "listed as " + own.details()));
         }
-        return behind(own, view)
+        return waitForOutdatedMember(own, view)
                 .orElseGet(() -> new WritePeersFile(
                         InitialClusters.toJoin(view, observation),
-                        new Reason(
-                                Rule.START_AS_ADDED_MEMBER,
+                        Rule.START_AS_ADDED_MEMBER.because(
                                 "the cluster has added this node, and its etcd has not started yet",
-                                List.of("listed as " + own.details()))));
+                                "listed as " + own.details())));
     }
 
     private static boolean hasVersion(ClusterView view) {
@@ -238,21 +202,21 @@ public final class Decider {
                 // etcd asks the other members at their peer URLs.
                 .filter(member -> !view.moved().contains(member.id()))
                 .map(view::stateOf)
-                .anyMatch(PeerState::tellsClusterVersion);
+                .anyMatch(PeerState::reportsClusterVersion);
     }
 
-    private Optional<Decision> behind(Member own, ClusterView view) {
+    private Optional<Decision> waitForOutdatedMember(Member own, ClusterView view) {
         return view.members().stream()
-                .filter(member -> view.stateOf(member).toldMembers().stream()
+                .filter(member -> view.stateOf(member).reportedMembers().stream()
                         .anyMatch(other -> !other.id().equals(own.id()) && Self.isHere(other, observation)))
                 .findFirst()
                 .map(member -> Wait.forOthers(
                         member + " to learn about this node",
-                        new Reason(
-                                Rule.START_AS_ADDED_MEMBER,
+                        Rule.START_AS_ADDED_MEMBER.because(
                                 member + " still lists another member at this node's address, so etcd would start"
                                         + " with the wrong id and stop",
-                                List.of("listed as " + own.details(), Describe.member(member, view)))));
+                                "listed as " + own.details(),
+                                Describe.member(member, view))));
     }
 
     private Decision restart(String why) {
@@ -273,10 +237,9 @@ public final class Decider {
             // The old file may say `new`, and members that lost their data could form a second cluster with it.
             return new WritePeersFile(
                     InitialClusters.toJoin(view, observation),
-                    new Reason(
-                            Rule.START_WITH_OWN_DATA,
+                    Rule.START_WITH_OWN_DATA.because(
                             "this node is a member of a cluster that has no quorum until more members start",
-                            List.of("listed as " + own.get().details())));
+                            "listed as " + own.get().details()));
         }
         return waitForQuorum(view, own);
     }
@@ -288,56 +251,47 @@ public final class Decider {
         return Wait.untilSafe(
                 "the cluster to regain quorum",
                 wayOut,
-                new Reason(
-                        Rule.WAIT_FOR_QUORUM,
-                        "cluster " + view.id() + " has no quorum, so no node can join it",
-                        Describe.members(view)));
+                Rule.WAIT_FOR_QUORUM.because(
+                        "cluster " + view.id() + " has no quorum, so no node can join it", Describe.members(view)));
     }
 
-    private Decision waitForReliableList(Disagreeing found) {
+    private Decision waitForReliableList(ClusterId cluster) {
         if (observation.dataDirectory().holdsData()) {
             return restart("no reliable member list was found");
         }
         return Wait.untilSafe(
                 "a reliable member list: the leader's, or one that a majority of the members agrees on",
                 "check the network between this node and the other members",
-                new Reason(
-                        Rule.WAIT_FOR_QUORUM,
-                        "cluster " + found.id() + " serves, but its leader does not answer this node",
-                        List.of()));
+                Rule.WAIT_FOR_QUORUM.because(
+                        "cluster " + cluster + " serves, but its leader does not answer this node"));
     }
 
-    private Decision several(Several found) {
+    private Decision decideForSeveralClusters(Found found) {
         boolean starts =
                 policy.role() == Role.MEMBER && !observation.continuity().settled();
         if (starts && observation.dataDirectory().holdsData()) {
             return restart("the group has members of more than one cluster");
         }
-        String wayOut = ClusterFinder.Several.WAY_OUT;
-        Reason reason = new Reason(
-                Rule.SEVERAL_CLUSTERS,
-                "the group has members of more than one cluster: " + found.ids(),
-                Describe.peers(observation));
-        return found.serving() ? new Refuse(wayOut, reason) : Wait.untilSafe("one cluster with quorum", wayOut, reason);
+        String wayOut = Found.WAY_OUT_OF_SEVERAL;
+        Reason reason = Rule.SEVERAL_CLUSTERS.because(
+                "the group has members of more than one cluster: " + found.ids(), Describe.peers(observation));
+        return found.serves() ? new Refuse(wayOut, reason) : Wait.untilSafe("one cluster with quorum", wayOut, reason);
     }
 
     private Decision followMembers(Found found) {
-        if (found instanceof Several several) {
-            return several(several);
+        if (found.isSeveral()) {
+            return decideForSeveralClusters(found);
         }
-        if (found instanceof Quorate quorate) {
-            return new WritePeersFile(
-                    InitialClusters.forProxy(quorate.view(), observation),
-                    new Reason(
-                            Rule.FOLLOW_MEMBERS,
-                            "this node is not a member and follows those of group "
-                                    + observation.group().name(),
-                            quorate.view().members().stream()
-                                    .map(Member::details)
-                                    .toList()));
+        String group = observation.group().name();
+        if (found.withQuorum().isEmpty()) {
+            return Wait.forOthers(
+                    "a cluster with quorum in group " + group,
+                    Rule.FOLLOW_MEMBERS.because("no cluster serves there yet"));
         }
-        return Wait.forOthers(
-                "a cluster with quorum in group " + observation.group().name(),
-                new Reason(Rule.FOLLOW_MEMBERS, "no cluster serves there yet", List.of()));
+        ClusterView view = found.withQuorum().get();
+        List<String> members = view.members().stream().map(Member::details).toList();
+        return new WritePeersFile(
+                InitialClusters.forProxy(view, observation),
+                Rule.FOLLOW_MEMBERS.because("this node is not a member and follows those of group " + group, members));
     }
 }

@@ -127,7 +127,6 @@ public sealed interface Decision {
     /**
      * Change the membership, then observe again.
      *
-     * @param change the change
      * @param basis the cluster that the decision is based on; if it has changed, the change must not be made
      */
     record ChangeMembership(MembershipChange change, ClusterView basis, Reason reason) implements Decision {
@@ -240,7 +239,6 @@ public sealed interface Decision {
     /**
      * The membership must change, and it is another node's turn to do it.
      *
-     * @param change the change
      * @param to the member on that node
      */
     record LeaveToOther(MembershipChange change, Member to, Reason reason) implements Decision {

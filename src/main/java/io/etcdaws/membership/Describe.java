@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -55,7 +56,7 @@ public final class Describe {
     /** Names the voters that do not count for the quorum; appended to a reason. */
     static String missingVoters(List<Member> voters, ClusterView view) {
         return voters.stream()
-                .filter(voter -> !view.inReach(voter))
+                .filter(voter -> !view.isReachable(voter))
                 .map(voter -> "; " + voter + (view.healthy(voter) ? " has a wrong peer URL" : " is not healthy"))
                 .collect(Collectors.joining());
     }
@@ -67,24 +68,28 @@ public final class Describe {
         lines.add("group " + group.name() + " has " + group.expected().size() + " of "
                 + count(group.desiredCapacity(), "instance")
                 + group.clusterMark().map(mark -> ", cluster " + mark).orElse(""));
-        Set<Address> told = new HashSet<>();
+        Set<Address> described = new HashSet<>();
         for (Instance instance : group.instances()) {
             String etcd = instance.address()
-                    .filter(told::add)
+                    .filter(described::add)
                     .map(address -> observation.peers().get(address))
                     .map(state -> " " + state.describe())
                     .orElse("");
-            String self = instance.id().equals(observation.self().id()) ? " (this node)" : "";
+            String self = observation.isSelf(instance.id()) ? " (this node)" : "";
             lines.add(instance(instance) + self + etcd);
         }
         observation.peers().entrySet().stream()
-                .filter(peer -> !told.contains(peer.getKey()))
+                .filter(peer -> !described.contains(peer.getKey()))
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> lines.add(
                         peer.getKey() + " (not in the group) " + peer.getValue().describe()));
-        lines.add("this node has " + data(observation.dataDirectory())
+        lines.add(ownData(observation.dataDirectory())
                 + (observation.peersFilePresent() ? " and a peers file" : " and no peers file yet"));
         return lines;
+    }
+
+    static String ownData(DataDirectory directory) {
+        return "this node has " + data(directory);
     }
 
     static String data(DataDirectory directory) {
@@ -92,13 +97,10 @@ public final class Describe {
                 .writtenOn()
                 .map(instance -> ", last used on " + instance)
                 .orElse("");
+        Optional<String> known =
+                directory.identity().map(it -> "data of member " + it.member() + " in cluster " + it.cluster());
         return switch (directory.content()) {
-            case HOLDS_DATA ->
-                directory
-                                .identity()
-                                .map(own -> "data of member " + own.member() + " in cluster " + own.cluster())
-                                .orElse("data whose member id cannot be read")
-                        + written;
+            case HOLDS_DATA -> known.orElse("data whose member id cannot be read") + written;
             case WITHOUT_LOG -> "data without a write-ahead log" + written;
             case EMPTY -> "no data";
             case UNKNOWN -> "no data in the default directory";

@@ -31,4 +31,9 @@ public record EtcdVersion(int major, int minor) {
     public boolean atLeast(int otherMajor, int otherMinor) {
         return major > otherMajor || (major == otherMajor && minor >= otherMinor);
     }
+
+    @Override
+    public String toString() {
+        return major + "." + minor;
+    }
 }

@@ -30,6 +30,8 @@ import java.util.Optional;
  * <p>All nodes that see the same group write the same list and token.
  */
 final class Forming {
+    private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
+
     /** A zone may have no capacity for hours. Only one part of a group can be more than half of it. */
     static final Duration WITHOUT_THE_MISSING = Duration.ofMinutes(2);
 
@@ -46,24 +48,23 @@ final class Forming {
 
     static Decision decide(Observation observation, Policy policy) {
         Forming forming = new Forming(observation, policy);
-        return forming.unseenData()
-                .or(() -> GroupAdmission.ofSelf(observation, Rule.FORM_NEW_CLUSTER))
-                .or(forming::fence)
-                .or(forming::underWay)
+        return forming.startIfDataMayBeHidden()
+                .or(() -> GroupAdmission.ofSelf(observation, RULE))
+                .or(forming::waitForEarlierCluster)
+                .or(forming::adoptFormingCluster)
                 .or(forming::waitForUnknownPeers)
                 .or(forming::waitForLeavingInstances)
                 .or(forming::waitForCompleteGroup)
                 .or(forming::waitForAddresses)
                 .or(forming::waitForStableGroup)
-                .or(forming::replacement)
+                .or(forming::markReplacement)
                 .orElseGet(forming::form);
     }
 
-    private Optional<Decision> underWay() {
-        List<PeerState.Forming> forming = observation.peers().values().stream()
-                .filter(PeerState.Forming.class::isInstance)
-                .map(PeerState.Forming.class::cast)
-                .filter(peer -> !isGivenUp(peer.cluster().toString()))
+    private Optional<Decision> adoptFormingCluster() {
+        List<PeerState.Forming> forming = observation
+                .peers(PeerState.Forming.class)
+                .filter(peer -> !policy.givesUp(peer.cluster().toString()))
                 .sorted(Comparator.comparing(peer -> peer.cluster().value()))
                 .toList();
         if (forming.isEmpty()) {
@@ -75,41 +76,33 @@ final class Forming {
             return Optional.of(Wait.untilSafe(
                     "all nodes to form the same cluster",
                     "on the nodes whose list is wrong, stop etcd, move its data directory away, and start it again",
-                    new Reason(Rule.FORM_NEW_CLUSTER, "nodes are forming different clusters", evidence)));
+                    RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
         boolean listed = members.stream().anyMatch(member -> Self.isAwaited(member, observation));
         if (listed && !observation.group().isQuiet(observation.peers())) {
             return Optional.empty();
         }
+        if (!listed && canForm(members, observation)) {
+            return Optional.of(Wait.forOthers(
+                    "the cluster that other nodes are forming",
+                    RULE.because("this node is not in its list and joins it later", evidence)));
+        }
         if (!listed) {
-            return Optional.of(
-                    canForm(members, observation)
-                            ? Wait.forOthers(
-                                    "the cluster that other nodes are forming",
-                                    new Reason(
-                                            Rule.FORM_NEW_CLUSTER,
-                                            "this node is not in its list and joins it later",
-                                            evidence))
-                            : Wait.untilSafe(
-                                    "other nodes to give up the cluster that they are forming",
-                                    WAY_OUT_OF_FORMING,
-                                    new Reason(
-                                            Rule.FORM_NEW_CLUSTER,
-                                            "too few of its initial members are still in the group",
-                                            evidence)));
+            return Optional.of(Wait.untilSafe(
+                    "other nodes to give up the cluster that they are forming",
+                    WAY_OUT_OF_FORMING,
+                    RULE.because("too few of its initial members are still in the group", evidence)));
         }
         ClusterId cluster = forming.get(0).cluster();
         return Optional.of(InitialClusters.tokenOf(cluster, members, observation, policy)
                 .<Decision>map(token -> new WritePeersFile(
                         InitialClusters.toFormWith(members, token, observation),
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER, "other nodes are forming a cluster with this node", evidence)))
+                        RULE.because("other nodes are forming a cluster with this node", evidence)))
                 .orElseGet(() -> Wait.untilSafe(
                         "cluster " + cluster + " to serve",
                         "if it cannot, set etcd.cluster-token to the token of the other nodes",
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER,
+                        RULE.because(
                                 "other nodes are forming a cluster with this node, but with another cluster token",
                                 evidence))));
     }
@@ -120,14 +113,14 @@ final class Forming {
         return left >= ClusterView.quorumOf(members.size());
     }
 
-    private Optional<Decision> fence() {
-        Optional<ClusterMark> mark = observation.group().clusterMark();
-        Optional<Decision> marked = mark.filter(it -> !it.forming() && !isGivenUp(it.cluster()))
+    private Optional<Decision> waitForEarlierCluster() {
+        Optional<ClusterMark> mark = observation.mark();
+        Optional<Decision> marked = mark.filter(it -> !it.forming() && !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
         return marked.or(() -> observation
                 .continuity()
                 .clusterSeen()
-                .filter(id -> !isGivenUp(id.toString())
+                .filter(id -> !policy.givesUp(id.toString())
                         && !mark.filter(it -> it.replaces(id)).isPresent())
                 .map(id -> awaitMember(
                         id.toString(),
@@ -135,13 +128,9 @@ final class Forming {
                                 + " since it started. If they were started by mistake, restart etcd-aws")));
     }
 
-    private boolean isGivenUp(String cluster) {
-        return policy.givenUp().filter(cluster::equals).isPresent();
-    }
-
     /** The cluster that the new one replaces. */
     private Optional<String> predecessor() {
-        Optional<ClusterMark> mark = observation.group().clusterMark();
+        Optional<ClusterMark> mark = observation.mark();
         return policy.givenUp()
                 // A repeated flag changes nothing.
                 .filter(id -> mark.filter(it -> it.replaced().contains(id)).isEmpty())
@@ -149,19 +138,18 @@ final class Forming {
     }
 
     /** Writes the mark before a replacement forms, so that old data never starts and no second replacement forms. */
-    private Optional<Decision> replacement() {
+    private Optional<Decision> markReplacement() {
         Optional<String> old = predecessor();
         if (old.isEmpty()) {
             return Optional.empty();
         }
         ClusterId id = InitialClusters.idOf(InitialClusters.toForm(observation, policy, old));
-        Optional<ClusterMark> before = observation.group().clusterMark();
+        Optional<ClusterMark> before = observation.mark();
         if (before.filter(mark -> mark.names(id)).isPresent()) {
             return Optional.empty();
         }
         ClusterMark mark = before.orElseGet(() -> ClusterMark.parse(old.get())).formingInstead(id, old.get());
-        Reason reason =
-                new Reason(Rule.FORM_NEW_CLUSTER, "--force-new-cluster gave up cluster " + old.get(), List.of());
+        Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get());
         return Optional.of(
                 observation.continuity().markRefused()
                         ? new Refuse(
@@ -172,10 +160,9 @@ final class Forming {
     }
 
     /** Starts etcd if the node may have data that is not visible. */
-    private Optional<Decision> unseenData() {
-        boolean hadCluster =
-                observation.group().clusterMark().filter(it -> !it.forming()).isPresent()
-                        || observation.continuity().clusterSeen().isPresent();
+    private Optional<Decision> startIfDataMayBeHidden() {
+        boolean hadCluster = observation.mark().filter(it -> !it.forming()).isPresent()
+                || observation.continuity().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
         return observation.peersFilePresent() && observation.dataDirectory().isUnknown() && (hadCluster || leaves)
@@ -188,8 +175,7 @@ final class Forming {
                 : Optional.empty();
     }
 
-    private Decision awaitMember(String cluster, String known) {
-        List<String> evidence = List.of(known);
+    private Decision awaitMember(String cluster, String evidence) {
         String repair = "start a node that has its data, or restore a snapshot. To give up the data, run on one node:"
                 + " etcd-aws --once --force-new-cluster " + cluster;
         return Wait.untilSafe(
@@ -198,10 +184,7 @@ final class Forming {
                         ? "open ports 2379 and 2380 between this node and the others. Only if all of them have failed, "
                                 + repair
                         : repair,
-                new Reason(
-                        Rule.FORM_NEW_CLUSTER,
-                        "the group has had a cluster, but none of its members answers",
-                        evidence));
+                RULE.because("the group has had a cluster, but none of its members answers", evidence));
     }
 
     private Optional<Decision> waitForUnknownPeers() {
@@ -213,7 +196,7 @@ final class Forming {
                     .orElseGet(NotServing::new);
             // An etcd that has never had a quorum has no data.
             boolean waitsForGivenUp = state instanceof PeerState.Forming forming
-                    && isGivenUp(forming.cluster().toString());
+                    && policy.givesUp(forming.cluster().toString());
             if (!(state instanceof NotServing) && !waitsForGivenUp) {
                 (state instanceof Rejected ? rejecting : unclear)
                         .add(Describe.instance(instance) + " " + state.describe());
@@ -222,8 +205,7 @@ final class Forming {
         // Instances outside the group may be silent, but an answer comes from a running etcd.
         observation.group().instances().stream()
                 .filter(instance -> !instance.expected() && !instance.isLeaving())
-                .filter(instance -> instance.address().map(observation.peers()::get).stream()
-                        .anyMatch(Rejected.class::isInstance))
+                .filter(instance -> observation.etcdOn(instance).stream().anyMatch(Rejected.class::isInstance))
                 .map(instance -> Describe.instance(instance) + " does not accept this node's requests")
                 .forEach(rejecting::add);
         if (rejecting.isEmpty() && unclear.isEmpty()) {
@@ -231,8 +213,7 @@ final class Forming {
         }
         List<String> evidence = new ArrayList<>(rejecting);
         evidence.addAll(unclear);
-        Reason reason =
-                new Reason(Rule.FORM_NEW_CLUSTER, "a node that does not answer may have the cluster's data", evidence);
+        Reason reason = RULE.because("a node that does not answer may have the cluster's data", evidence);
         return Optional.of(
                 rejecting.isEmpty()
                         ? Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason)
@@ -256,8 +237,7 @@ final class Forming {
                 : Optional.of(Wait.untilSafe(
                         "instances to be terminated: " + String.join(", ", leaving),
                         "if etcd never ran in this group, terminate them in EC2",
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER,
+                        RULE.because(
                                 "an instance that is leaving may have the data of a cluster that formed shortly before",
                                 leaving)));
     }
@@ -269,18 +249,14 @@ final class Forming {
         if (desired == 0) {
             return Optional.of(Wait.forOthers(
                     "a desired capacity above 0",
-                    new Reason(
-                            Rule.FORM_NEW_CLUSTER,
-                            "the group's desired capacity is 0, so it will terminate this instance",
-                            evidence)));
+                    RULE.because("the group's desired capacity is 0, so it will terminate this instance", evidence)));
         }
         boolean mostForLong =
                 2 * expected.size() > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
         if (expected.size() < desired && !mostForLong) {
             return Optional.of(Wait.forOthers(
                     "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
-                    new Reason(
-                            Rule.FORM_NEW_CLUSTER,
+                    RULE.because(
                             "a new cluster needs all instances, or more than half of them if nothing changes for "
                                     + Describe.duration(WITHOUT_THE_MISSING),
                             evidence)));
@@ -289,10 +265,7 @@ final class Forming {
                 ? Optional.empty()
                 : Optional.of(Wait.forOthers(
                         "every instance of the group to have an address",
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER,
-                                "the initial cluster must list every instance of the group",
-                                evidence)));
+                        RULE.because("the initial cluster must list every instance of the group", evidence)));
     }
 
     private Optional<Decision> waitForAddresses() {
@@ -307,8 +280,7 @@ final class Forming {
                 : Optional.of(Wait.untilSafe(
                         "every instance to have its own address",
                         "compare this node's address " + self.address() + " with the ones that EC2 reports",
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER,
+                        RULE.because(
                                 "nodes that see different addresses would form different clusters",
                                 expected.stream().map(Describe::instance).toList())));
     }
@@ -321,24 +293,17 @@ final class Forming {
                 : Optional.of(Wait.forTime(
                         "the group to stay unchanged for " + Describe.duration(policy.stableMargin()) + " ("
                                 + Describe.duration(observation.groupStableFor()) + " so far)",
-                        new Reason(
-                                Rule.FORM_NEW_CLUSTER,
-                                "all nodes must see the same group before they form a cluster",
-                                List.of())));
+                        RULE.because("all nodes must see the same group before they form a cluster")));
     }
 
     private Decision form() {
         List<String> evidence = observation.group().expected().stream()
                 .map(instance -> Describe.instance(instance) + " "
-                        + instance.address()
-                                .map(observation.peers()::get)
-                                .map(PeerState::describe)
-                                .orElse("was not probed"))
+                        + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
         return new WritePeersFile(
                 InitialClusters.toForm(observation, policy, predecessor()),
-                new Reason(
-                        Rule.FORM_NEW_CLUSTER,
+                RULE.because(
                         predecessor()
                                 .map(old -> "no etcd runs in the group, and --force-new-cluster gave up cluster " + old)
                                 .orElse("no etcd runs in the group, and it has never had a cluster"),

@@ -29,7 +29,6 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
         return Optional.empty();
     }
 
-    /** The instance with this address. */
     public Optional<Instance> findAt(Address host) {
         for (Instance instance : instances) {
             if (instance.isAt(host)) {
@@ -45,7 +44,7 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
     }
 
     /** The instance of a member, by its name or else by its addresses. */
-    Optional<Instance> behind(Member member) {
+    Optional<Instance> instanceOf(Member member) {
         return InstanceId.fromName(member.name())
                 .map(this::find)
                 .orElseGet(() -> member.peerUrls().stream()
@@ -70,7 +69,7 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
         return mayHoldData().stream()
                 .flatMap(instance -> instance.address().stream())
                 .allMatch(address ->
-                        peers.getOrDefault(address, PeerState.Silent.NOT_ASKED).quiet());
+                        peers.getOrDefault(address, PeerState.Silent.NOT_ASKED).isQuiet());
     }
 
     /**
@@ -81,7 +80,7 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
         return peers.entrySet().stream()
                 .filter(peer -> peer.getKey().equals(self.address())
                         || findAt(peer.getKey()).isPresent())
-                .flatMap(peer -> peer.getValue().toldCluster().stream())
+                .flatMap(peer -> peer.getValue().reportedCluster().stream())
                 .collect(Collectors.toSet());
     }
 }

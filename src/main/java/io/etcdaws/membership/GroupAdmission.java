@@ -2,7 +2,6 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
-import java.util.List;
 import java.util.Optional;
 
 /** Whether the group allows this node to become a member. */
@@ -17,28 +16,23 @@ final class GroupAdmission {
         if (self.isEmpty()) {
             return Optional.of(Wait.forOthers(
                     "group " + group + " to list this instance",
-                    new Reason(Rule.IDENTIFY_NODE, "AWS does not list " + id + " in its group", List.of())));
+                    Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
         }
-        Optional<Notice> ending = observation.continuity().notice().filter(Notice::isCertain);
-        if (ending.isPresent()) {
-            return Optional.of(refusal(new Reason(
-                    rule, "this instance is terminating", List.of(ending.get().evidence()))));
+        Optional<Notice> notice = observation.continuity().notice().filter(Notice::isCertain);
+        if (notice.isPresent()) {
+            return Optional.of(refusal(
+                    rule.because("this instance is terminating", notice.get().evidence())));
         }
         if (self.get().expected()) {
             return Optional.empty();
         }
-        List<String> evidence = List.of(Describe.instance(self.get()));
-        boolean warm = self.get()
-                .lifecycle()
-                .filter(state -> state.standing() == LifecycleState.Standing.NOT_YET)
-                .isPresent();
+        String evidence = Describe.instance(self.get());
+        if (self.get().is(LifecycleState.Standing.WARM_POOL)) {
+            Reason reason = rule.because("this instance is in the warm pool of group " + group, evidence);
+            return Optional.of(Wait.forOthers("this instance to leave the warm pool", reason));
+        }
         return Optional.of(
-                warm
-                        ? Wait.forOthers(
-                                "this instance to leave the warm pool",
-                                new Reason(rule, "this instance is in the warm pool of group " + group, evidence))
-                        : refusal(new Reason(
-                                rule, "group " + group + " is terminating or detaching this instance", evidence)));
+                refusal(rule.because("group " + group + " is terminating or detaching this instance", evidence)));
     }
 
     private static Refuse refusal(Reason reason) {

@@ -20,8 +20,7 @@ public final class GroupLoss {
     }
 
     private static boolean confirmed(Sighting sighting, Policy policy) {
-        return sighting.state().terminal()
-                || (sighting.reads() >= 2 && sighting.lasting().compareTo(policy.confirmAfter()) >= 0);
+        return sighting.state().terminal() || sighting.hasLasted(policy.confirmAfter());
     }
 
     static Optional<Decision> decide(Observation observation, Policy policy) {
@@ -37,12 +36,9 @@ public final class GroupLoss {
                 .toList();
         return Optional.of(Wait.forTime(
                 "EC2 to confirm what happened to " + String.join(", ", unconfirmed),
-                new Reason(
-                        Rule.CONFIRM_GROUP_LOSS,
+                Rule.CONFIRM_GROUP_LOSS.because(
                         lost.size() + " instances disappeared from group "
                                 + observation.group().name() + " at once, and the answer of AWS may be incomplete",
-                        lost.entrySet().stream()
-                                .map(one -> Describe.sighting(one.getValue()))
-                                .toList())));
+                        lost.values().stream().map(Describe::sighting).toList())));
     }
 }

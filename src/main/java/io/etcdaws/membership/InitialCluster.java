@@ -19,12 +19,7 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
         EXISTING
     }
 
-    /**
-     * A member and one of its peer URLs.
-     *
-     * @param name the member's name
-     * @param peerUrl the URL
-     */
+    /** A member and one of its peer URLs. */
     public record Entry(String name, String peerUrl) {
         @Override
         public String toString() {

@@ -22,12 +22,8 @@ final class InitialClusters {
     static InitialCluster toForm(Observation observation, Policy policy, Optional<String> predecessor) {
         List<Entry> entries = ofGroup(observation, policy);
         List<String> names = entries.stream().map(Entry::name).toList();
-        return new InitialCluster(
-                State.NEW,
-                observation.self().id().value(),
-                entries,
-                BootstrapId.token(policy.clusterToken(), names, predecessor),
-                false);
+        String token = BootstrapId.token(policy.clusterToken(), names, predecessor);
+        return new InitialCluster(State.NEW, observation.self().id().value(), entries, token, false);
     }
 
     static ClusterId idOf(InitialCluster cluster) {
@@ -54,14 +50,14 @@ final class InitialClusters {
     /** The expected instances with an address, and this node. */
     private static List<Entry> ofGroup(Observation observation, Policy policy) {
         Node self = observation.self();
-        Stream<Entry> others = observation.group().expected().stream()
-                .filter(instance -> !instance.id().equals(self.id()))
-                .filter(instance -> instance.address().isPresent())
-                .filter(instance -> !instance.address().equals(Optional.of(self.address())))
-                .map(instance ->
-                        entry(instance.id(), policy.peerUrl(instance.address().get())));
-        Stream<Entry> own = Stream.of(entry(self.id(), policy.peerUrl(self.address())));
-        return Stream.concat(others, own).toList();
+        List<Entry> entries = new ArrayList<>(List.of(entry(self.id(), policy.peerUrl(self.address()))));
+        observation
+                .otherInstances()
+                .filter(Instance::expected)
+                .forEach(other -> other.address()
+                        .filter(address -> !address.equals(self.address()))
+                        .ifPresent(address -> entries.add(entry(other.id(), policy.peerUrl(address)))));
+        return entries;
     }
 
     private static Entry entry(InstanceId name, PeerUrl url) {
@@ -97,7 +93,7 @@ final class InitialClusters {
     static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, Policy policy) {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
-        Optional<String> predecessor = observation.group().clusterMark().flatMap(ClusterMark::predecessor);
+        Optional<String> predecessor = observation.mark().flatMap(ClusterMark::predecessor);
         return Stream.of(BootstrapId.token(policy.clusterToken(), names, predecessor), policy.clusterToken())
                 .filter(token -> BootstrapId.of(urls, token).equals(id))
                 .findFirst();
@@ -106,12 +102,8 @@ final class InitialClusters {
     /** The started members, for a proxy. */
     static InitialCluster forProxy(ClusterView view, Observation observation) {
         List<Member> started = view.members().stream().filter(Member::started).toList();
-        return new InitialCluster(
-                State.EXISTING,
-                observation.self().id().value(),
-                entries(started, Optional.empty(), observation),
-                "",
-                true);
+        List<Entry> entries = entries(started, Optional.empty(), observation);
+        return new InitialCluster(State.EXISTING, observation.self().id().value(), entries, "", true);
     }
 
     private static List<Entry> entries(List<Member> members, Optional<Member> own, Observation observation) {
@@ -138,10 +130,7 @@ final class InitialClusters {
     }
 
     private static boolean unique(Member member, List<Member> members) {
-        return members.stream()
-                        .filter(other -> other.name().equals(member.name()))
-                        .count()
-                == 1;
+        return members.stream().map(Member::name).filter(member.name()::equals).count() == 1;
     }
 
     /** Whether every format of the peers file can contain the name. */

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.LifecycleState.Standing;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,21 +26,18 @@ public record Instance(
 
     /** Whether the group expects it and it is not terminated. */
     public boolean expected() {
-        return lifecycle
-                        .map(state -> state.standing() == LifecycleState.Standing.EXPECTED)
-                        .orElse(false)
-                && !state.terminal();
+        return is(Standing.EXPECTED) && !state.terminal();
     }
 
     /** Whether the group is removing it and it still exists. */
     boolean isLeaving() {
-        return lifecycle
-                        .map(state -> state.standing() == LifecycleState.Standing.LEAVING)
-                        .orElse(false)
-                && !state.terminal();
+        return is(Standing.LEAVING) && !state.terminal();
     }
 
-    /** Whether it has this address. */
+    boolean is(Standing standing) {
+        return lifecycle.isPresent() && lifecycle.get().standing() == standing;
+    }
+
     public boolean isAt(Address host) {
         return address.filter(host::equals).isPresent() || aliases.contains(host);
     }

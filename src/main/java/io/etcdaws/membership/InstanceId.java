@@ -2,11 +2,7 @@ package io.etcdaws.membership;
 
 import java.util.Optional;
 
-/**
- * The id of an EC2 instance, such as {@code i-0598c7d356eba48d7}.
- *
- * @param value as EC2 spells it
- */
+/** The id of an EC2 instance, such as {@code i-0598c7d356eba48d7}. */
 public record InstanceId(String value) implements Comparable<InstanceId> {
     private static final String PREFIX = "i-";
     private static final int FEWEST_DIGITS = 8;

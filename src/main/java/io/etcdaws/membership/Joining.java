@@ -45,13 +45,13 @@ final class Joining {
 
     static Decision decide(ClusterView view, Observation observation, Policy policy) {
         Joining joining = new Joining(view, observation, policy);
-        return joining.admission()
+        return joining.checkAdmission()
                 .or(joining::removeDeadMember)
-                .or(joining::othersJoining)
+                .or(joining::waitForOtherJoins)
                 .orElseGet(joining::add);
     }
 
-    private Optional<Decision> admission() {
+    private Optional<Decision> checkAdmission() {
         if (observation.dataDirectory().holdsData()) {
             return Optional.of(new Refuse(
                     "if etcd keeps its write-ahead log in another directory, set etcd.wal-dir. Otherwise move etcd's"
@@ -60,50 +60,48 @@ final class Joining {
                             + " read")));
         }
         return GroupAdmission.ofSelf(observation, Rule.JOIN_CLUSTER)
-                .or(() -> Leaving.notNeeded(view, observation))
-                .or(this::ownEtcd)
-                .or(this::otherCluster)
-                .or(this::otherMark);
+                .or(() -> Leaving.waitIfSpare(view, observation))
+                .or(this::waitForOwnEtcd)
+                .or(this::waitForOneCluster)
+                .or(this::waitForMarkedCluster);
     }
 
-    private Optional<Decision> ownEtcd() {
+    private Optional<Decision> waitForOwnEtcd() {
         PeerState here = observation.ownEtcd();
         return here instanceof NotServing || here.equals(Silent.NOT_ASKED)
                 ? Optional.empty()
                 : Optional.of(Wait.untilSafe(
                         "etcd on this node to stop",
                         "stop etcd on this node, move its data directory away, and start it again",
-                        new Reason(
-                                Rule.JOIN_CLUSTER,
+                        Rule.JOIN_CLUSTER.because(
                                 "the cluster does not list this node, but another etcd already runs here",
-                                List.of(here.describe()))));
+                                here.describe())));
     }
 
     /** The cluster with quorum may have been started by mistake. */
-    private Optional<Decision> otherCluster() {
+    private Optional<Decision> waitForOneCluster() {
         Set<ClusterId> clusters = ClusterFinder.clustersOfTheGroup(observation);
         return clusters.stream().allMatch(view.id()::equals)
                 ? Optional.empty()
                 : Optional.of(Wait.untilSafe(
                         "one cluster with quorum",
-                        ClusterFinder.Several.WAY_OUT,
-                        new Reason(
-                                Rule.SEVERAL_CLUSTERS,
+                        Found.WAY_OUT_OF_SEVERAL,
+                        Rule.SEVERAL_CLUSTERS.because(
                                 "cluster " + view.id() + " serves, but the group also has members of another cluster",
                                 Describe.peers(observation))));
     }
 
     /** AWS's answer may lack the instances of the marked cluster. */
-    private Optional<Decision> otherMark() {
+    private Optional<Decision> waitForMarkedCluster() {
         Group group = observation.group();
         return group.clusterMark()
                 .filter(mark -> group.expected().size() < group.desiredCapacity())
                 .filter(mark -> !mark.forming() && !mark.names(view.id()))
-                .filter(mark -> policy.givenUp().filter(mark.cluster()::equals).isEmpty())
+                .filter(mark -> !policy.givesUp(mark.cluster()))
                 .map(mark -> Wait.untilSafe(
                         "cluster " + mark.cluster() + " to serve",
                         Describe.toChangeMark(mark, view.id()),
-                        new Reason(Rule.SEVERAL_CLUSTERS, Describe.markDiffers(mark, view.id()), List.of())));
+                        Rule.SEVERAL_CLUSTERS.because(Describe.markDiffers(mark, view.id()))));
     }
 
     private Optional<Decision> removeDeadMember() {
@@ -114,8 +112,7 @@ final class Joining {
                 return Optional.of(new ChangeMembership(
                         new Remove(member, removable.mayBeCutOff()),
                         view,
-                        new Reason(
-                                Rule.REMOVE_DEAD_MEMBER,
+                        Rule.REMOVE_DEAD_MEMBER.because(
                                 removable.why() + ", and this node cannot join while the member is listed",
                                 removable.evidence())));
             }
@@ -129,14 +126,14 @@ final class Joining {
         List<String> until = pending.stream().map(NotYet::until).toList();
         String waitingFor = String.join("; ", until);
         Reason reason =
-                new Reason(Rule.REMOVE_DEAD_MEMBER, "dead members must be removed before this node can join", until);
+                Rule.REMOVE_DEAD_MEMBER.because("dead members must be removed before this node can join", until);
         return Optional.of(
                 pending.stream().allMatch(NotYet::timePasses)
                         ? Wait.forTime(waitingFor, reason)
                         : Wait.forOthers(waitingFor, reason));
     }
 
-    private Optional<Decision> othersJoining() {
+    private Optional<Decision> waitForOtherJoins() {
         Optional<Member> atOwnAddress = view.members().stream()
                 .filter(member -> Self.isHere(member, observation))
                 .findFirst();
@@ -156,16 +153,16 @@ final class Joining {
     }
 
     private Decision add() {
-        if (policy.joinAs() == JoinAs.AUTO && periodic() && learnersKnown()) {
+        if (policy.joinAs() == JoinAs.AUTO && periodic() && supportsLearners()) {
             return addAsLearner("it becomes a voter when it is up to date");
         }
-        if (view.noSpace() && learnersKnown()) {
+        if (view.noSpace() && supportsLearners()) {
             return addAsLearner("etcd's database is full, so etcd refuses the lock that adding a voter requires");
         }
         if (policy.joinAs() == JoinAs.LEARNER) {
-            return learnersKnown() ? addAsLearner("membership.join-as is learner") : noLearners();
+            return supportsLearners() ? addAsLearner("membership.join-as is learner") : refuseWithoutLearners();
         }
-        boolean asVoter = view.staysAsSafeWithOneMoreVoter() || policy.joinAs() == JoinAs.VOTER || !learnersKnown();
+        boolean asVoter = view.staysAsSafeWithOneMoreVoter() || policy.joinAs() == JoinAs.VOTER || !supportsLearners();
         if (view.keepsQuorumWithOneMoreVoter() && asVoter) {
             return addAs(false, "the cluster keeps its quorum with one more voter");
         }
@@ -179,15 +176,15 @@ final class Joining {
                             + ClusterView.quorumOf(view.voters().size() + 1) + " healthy voters and has "
                             + view.healthyVoters() + Describe.missingVoters(view.voters(), view)));
         }
-        if (learnersKnown()) {
+        if (supportsLearners()) {
             return addAsLearner("a second voter would stop a cluster of one until its etcd runs");
         }
         return policy.joinAs() == JoinAs.VOTER
                 ? addAs(false, "membership.join-as is voter, so the cluster of one stops until this node's etcd runs")
-                : noLearners();
+                : refuseWithoutLearners();
     }
 
-    private Decision noLearners() {
+    private Decision refuseWithoutLearners() {
         if (!view.voters().stream().map(view::stateOf).allMatch(Serving.class::isInstance)) {
             return Wait.forOthers(
                     "every voter to answer", reason("this node must know whether every voter supports learners"));
@@ -214,10 +211,8 @@ final class Joining {
             return new ChangeMembership(
                     new Remove(detached.get()),
                     view,
-                    new Reason(
-                            Rule.REMOVE_STUCK_LEARNER,
-                            detached.get() + " is outside the group, and etcd accepts one learner at a time",
-                            List.of()));
+                    Rule.REMOVE_STUCK_LEARNER.because(
+                            detached.get() + " is outside the group, and etcd accepts one learner at a time"));
         }
         Sighting sighting = observation.sightings().get(learner.get().id());
         boolean ours = sighting != null && sighting.inGroup();
@@ -242,7 +237,7 @@ final class Joining {
     }
 
     /** Whether all voters support learners, by the cluster's version or by each voter's own. */
-    private boolean learnersKnown() {
+    private boolean supportsLearners() {
         List<Serving> serving = view.voters().stream()
                 .map(view::stateOf)
                 .filter(Serving.class::isInstance)
@@ -259,6 +254,6 @@ final class Joining {
     }
 
     private Reason reason(String why) {
-        return new Reason(Rule.JOIN_CLUSTER, why, Describe.members(view));
+        return Rule.JOIN_CLUSTER.because(why, Describe.members(view));
     }
 }

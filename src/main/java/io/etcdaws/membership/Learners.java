@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,33 +30,25 @@ final class Learners {
 
     /** The learners that have made no progress for too long. */
     List<Member> stuck() {
-        return ours().stream()
-                .filter(learner -> !view.hasCaughtUp(learner))
-                .filter(learner -> Optional.ofNullable(
-                                observation.continuity().learnersIdleSince().get(learner.id()))
-                        .filter(since ->
-                                Duration.between(since, observation.now()).compareTo(patience(learner)) >= 0)
-                        .isPresent())
-                .toList();
+        return ours().stream().filter(this::isStuck).toList();
     }
 
-    private Duration patience(Member learner) {
+    private boolean isStuck(Member learner) {
+        Instant idleSince = observation.continuity().learnersIdleSince().get(learner.id());
+        return !view.hasCaughtUp(learner) && idleSince != null && observation.hasPassed(timeoutOf(learner), idleSince);
+    }
+
+    private Duration timeoutOf(Member learner) {
         // Before its first snapshot is complete, its cluster seems to be forming.
-        boolean receiving = ClusterFinder.waitsFor(view.stateOf(learner))
-                .filter(view.id()::equals)
-                .isPresent();
+        boolean receiving = ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
         return receiving ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
     }
 
     /** The learners outside the group, if an instance of the group waits to join. */
     List<Member> outside(Duration removeAfter) {
         List<Member> outside = ours().stream()
-                .filter(learner -> observation
-                        .sightingOf(learner)
-                        .filter(sighting ->
-                                sighting.instance().isPresent() && !sighting.inGroup() && sighting.reads() >= 2)
-                        .filter(sighting -> sighting.lasting().compareTo(removeAfter) >= 0)
-                        .isPresent())
+                .filter(learner -> observation.sightingOf(learner).stream()
+                        .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(removeAfter)))
                 .toList();
         boolean inTheWay = !outside.isEmpty()
                 && !observation.expectedWithout(view.members()).isEmpty();

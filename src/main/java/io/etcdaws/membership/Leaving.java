@@ -1,10 +1,5 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterFinder.Found;
-import io.etcdaws.membership.ClusterFinder.Nothing;
-import io.etcdaws.membership.ClusterFinder.Quorate;
-import io.etcdaws.membership.ClusterFinder.Several;
-import io.etcdaws.membership.ClusterFinder.WithoutQuorum;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.HoldLifecycle;
@@ -31,7 +26,7 @@ import java.util.function.Predicate;
  *   may be needed.
  *   <li>If this node is not a member, the instance terminates.
  *   <li>A healthy voter keeps its vote until its replacement has one, for at most {@code replace-timeout}.
- *   <li>The member leaves if the others keep their quorum.
+ *   <li>The member leaves if the others keep tnext quorum.
  *   <li>Otherwise it transfers the leadership, and the termination is delayed.
  * </ol>
  *
@@ -42,6 +37,9 @@ public final class Leaving {
     private static final String WAY_OUT =
             "start more members, or let new ones join. To shut down the whole cluster, set the group's desired"
                     + " capacity to 0";
+
+    private static final String SPARE =
+            "EC2 may terminate this instance soon, and the group has enough voters without it";
 
     private final Notice notice;
     private final Observation observation;
@@ -57,9 +55,9 @@ public final class Leaving {
 
     /** The decision of a terminating node; empty for other nodes. */
     static Optional<Decision> decideIfTerminating(Found found, Observation observation, Policy policy) {
-        return noticed(observation, policy)
+        return ifNoticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
-                .map(leaving -> leaving.end(found));
+                .map(leaving -> leaving.prepareTermination(found));
     }
 
     /**
@@ -72,10 +70,10 @@ public final class Leaving {
      */
     public static boolean keepsInstance(Group group, Optional<Decision> last) {
         return group.desiredCapacity() > 0
-                && last.filter(Leaving::letsInstanceEnd).isEmpty();
+                && last.filter(Leaving::allowsTermination).isEmpty();
     }
 
-    private static boolean letsInstanceEnd(Decision decided) {
+    private static boolean allowsTermination(Decision decided) {
         return decided instanceof CompleteLifecycle complete
                 ? complete.transition() == Transition.TERMINATING
                 : decided.reason().rule() == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle);
@@ -83,54 +81,49 @@ public final class Leaving {
 
     /** The decision of a node that EC2 may terminate soon; empty if there is nothing to do. */
     static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, Policy policy) {
-        return noticed(observation, policy)
+        return ifNoticed(observation, policy)
                 .filter(leaving -> !leaving.notice.isCertain())
-                .flatMap(leaving -> leaving.giveWay(view));
+                .flatMap(leaving -> leaving.prepareInterruption(view));
     }
 
     /**
      * Keeps a node that EC2 may terminate soon from joining again if the group does not need it: it would only leave
      * again.
      */
-    static Optional<Decision> notNeeded(ClusterView view, Observation observation) {
+    static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
         return observation
                 .continuity()
                 .notice()
                 .filter(notice -> isSpare(Optional.empty(), view, observation))
                 .map(notice -> Wait.forOthers(
-                        "EC2 to terminate this instance",
-                        new Reason(
-                                Rule.LEAVE_CLUSTER,
-                                "EC2 may terminate this instance soon, and the group has enough voters without it",
-                                List.of(notice.evidence()))));
+                        "EC2 to terminate this instance", Rule.LEAVE_CLUSTER.because(SPARE, notice.evidence())));
     }
 
-    private static Optional<Leaving> noticed(Observation observation, Policy policy) {
-        return observation
-                .continuity()
-                .notice()
-                .flatMap(notice ->
-                        policy.periodic().map(periodic -> new Leaving(notice, observation, policy, periodic)));
+    private static Optional<Leaving> ifNoticed(Observation observation, Policy policy) {
+        Optional<Notice> notice = observation.continuity().notice();
+        return policy.periodic().flatMap(periodic -> notice.map(it -> new Leaving(it, observation, policy, periodic)));
     }
 
-    private Decision end(Found found) {
+    private Decision prepareTermination(Found found) {
         if (observation.group().desiredCapacity() == 0) {
             return allowTermination(
                     "the group's desired capacity is 0, so the whole cluster is being shut down; members and data"
                             + " stay as they are");
         }
-        if (found instanceof Quorate quorate) {
+        if (found.withQuorum().isPresent()) {
+            ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
-            Optional<Member> own = Self.in(quorate.view(), observation)
+            Optional<Member> own = Self.in(view, observation)
                     .filter(member -> Restart.servesElsewhere(observation).isEmpty());
             if (own.isPresent()) {
-                return leave(own.get(), quorate.view());
+                return leave(own.get(), view);
             }
-            if (!mayBeNeededBeside(quorate.view())) {
+            if (!mayBeNeededBeside(view)) {
                 return allowTermination("this node is not a member of the cluster");
             }
         }
-        if (isNoMember(found) && !mayHoldData() && noEtcdHere()) {
+        // Only a refused connection proves that no etcd runs on this node.
+        if (isNoMember(found) && !mayHoldData() && observation.ownEtcd() instanceof NotServing) {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
         boolean mayStart =
@@ -141,16 +134,16 @@ public final class Leaving {
         return hold(
                 "a cluster with quorum",
                 reason(
-                        found instanceof Several several
-                                ? "the group has members of more than one cluster: " + several.ids()
+                        found.isSeveral()
+                                ? "the group has members of more than one cluster: " + found.ids()
                                         + ". The data on this node may be needed"
                                 : "no cluster with quorum answers, so the data on this node may be needed"));
     }
 
     private boolean isNoMember(Found found) {
-        return found instanceof Nothing
-                || (found instanceof WithoutQuorum without
-                        && Self.in(without.view(), observation).isEmpty());
+        return found.kind() == Found.Kind.NOTHING
+                || found.withoutQuorum().stream()
+                        .anyMatch(view -> Self.in(view, observation).isEmpty());
     }
 
     private boolean mayHoldData() {
@@ -168,46 +161,31 @@ public final class Leaving {
 
     /** Whether this node has data of another cluster, which may be the one that is needed. */
     private boolean mayBeNeededBeside(ClusterView view) {
-        Optional<ClusterMark> mark = observation.group().clusterMark();
         PeerState here = observation.ownEtcd();
+        Optional<ClusterId> own = observation.dataDirectory().cluster().or(here::reportedCluster);
         // A cluster that is still forming has no acknowledged writes.
-        return !isCopy()
-                && !(here instanceof PeerState.Forming)
-                && observation
-                        .dataDirectory()
-                        .identity()
-                        .map(DataDirectory.Identity::cluster)
-                        .or(here::toldCluster)
-                        .filter(own -> !own.equals(view.id()))
-                        .filter(own -> mark.filter(it -> it.replaces(own)).isEmpty())
-                        .isPresent();
-    }
-
-    /** Only a refused connection proves that no etcd runs on this node. */
-    private boolean noEtcdHere() {
-        return observation.ownEtcd() instanceof NotServing;
+        if (own.isEmpty() || isCopy() || here instanceof PeerState.Forming) {
+            return false;
+        }
+        return !own.get().equals(view.id()) && observation.mark().stream().noneMatch(mark -> mark.replaces(own.get()));
     }
 
     private Decision leave(Member own, ClusterView view) {
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isEmpty()) {
             return isReplaced(own, view)
-                    ? removal(own, view, "this instance is terminating")
+                    ? removeOwnMember(own, view, "this instance is terminating")
                     : hold(
                             "its replacement to become a voter",
                             reason("this instance is terminating, but its vote is needed until its replacement has"
                                     + " one"));
         }
         // A terminating node would only transfer it back.
-        return chooseNextLeader(
-                        own,
-                        view,
-                        voter -> observation
-                                .instanceOf(voter)
-                                .map(Instance::expected)
-                                .orElse(true))
-                .<Decision>map(heir -> new TransferLeadership(
-                        heir,
+        Predicate<Member> stays =
+                voter -> observation.instanceOf(voter).stream().allMatch(Instance::expected);
+        return chooseNextLeader(own, view, stays)
+                .<Decision>map(next -> new TransferLeadership(
+                        next,
                         view,
                         reason("this instance is terminating and its member is the leader, but it cannot leave: "
                                 + guard.get())))
@@ -227,26 +205,20 @@ public final class Leaving {
                 || waited.compareTo(periodic.replaceTimeout()) >= 0;
     }
 
-    private Optional<Decision> giveWay(ClusterView view) {
+    private Optional<Decision> prepareInterruption(ClusterView view) {
         Optional<Member> own = Self.in(view, observation);
         boolean spare = isSpare(own, view, observation);
         if (own.isEmpty()) {
-            return spare
-                    ? Optional.of(allowTermination(
-                            "EC2 may terminate this instance soon, and the group has enough voters without it"))
-                    : Optional.empty();
+            return spare ? Optional.of(allowTermination(SPARE)) : Optional.empty();
         }
         if (spare && Removal.guardQuorum(own.get(), view).isEmpty()) {
-            return Optional.of(removal(
-                    own.get(),
-                    view,
-                    "EC2 may terminate this instance soon, and the group has enough voters without it"));
+            return Optional.of(removeOwnMember(own.get(), view, SPARE));
         }
         // Only once: otherwise at-risk nodes would keep swapping leadership.
-        return chooseNextLeader(own.get(), view, voter -> expected(voter, observation))
-                .filter(heir -> !observation.continuity().transferred())
-                .map(heir -> new TransferLeadership(
-                        heir, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
+        return chooseNextLeader(own.get(), view, observation::expects)
+                .filter(next -> !observation.continuity().transferred())
+                .map(next -> new TransferLeadership(
+                        next, view, reason("EC2 may terminate this instance soon, and its member is the leader")));
     }
 
     /** Whether the group has enough healthy voters without this node. */
@@ -254,14 +226,10 @@ public final class Leaving {
         int desired = observation.group().desiredCapacity();
         long others = view.voters().stream()
                 .filter(voter -> own.filter(voter::equals).isEmpty())
-                .filter(view::inReach)
-                .filter(voter -> expected(voter, observation))
+                .filter(view::isReachable)
+                .filter(observation::expects)
                 .count();
         return desired > 0 && others >= desired;
-    }
-
-    private static boolean expected(Member member, Observation observation) {
-        return observation.instanceOf(member).filter(Instance::expected).isPresent();
     }
 
     /**
@@ -271,7 +239,7 @@ public final class Leaving {
     private static Optional<Member> chooseNextLeader(Member own, ClusterView view, Predicate<Member> eligible) {
         List<Member> others = view.voters().stream()
                 .filter(voter -> view.leads(own) && !voter.equals(own))
-                .filter(view::inReach)
+                .filter(view::isReachable)
                 .filter(eligible)
                 .toList();
         return others.stream()
@@ -280,11 +248,11 @@ public final class Leaving {
                 .or(() -> others.stream().findFirst());
     }
 
-    private ChangeMembership removal(Member own, ClusterView view, String why) {
+    private ChangeMembership removeOwnMember(Member own, ClusterView view, String why) {
         return new ChangeMembership(
                 new Remove(own),
                 view,
-                new Reason(Rule.LEAVE_CLUSTER, why, List.of(notice.evidence(), Removal.quorumWithout(own, view))));
+                Rule.LEAVE_CLUSTER.because(why, notice.evidence(), Removal.quorumWithout(own, view)));
     }
 
     private Decision allowTermination(String why) {
@@ -295,11 +263,12 @@ public final class Leaving {
     }
 
     private Decision hold(String waitingFor, Reason reason) {
-        return holdOr(waitingFor, WAY_OUT, reason, observation, policy);
+        return waitAndExtendHook(waitingFor, WAY_OUT, reason, observation, policy);
     }
 
     /** Waits, and delays the termination of this instance meanwhile if a hook allows that. */
-    static Decision holdOr(String waitingFor, String wayOut, Reason reason, Observation observation, Policy policy) {
+    static Decision waitAndExtendHook(
+            String waitingFor, String wayOut, Reason reason, Observation observation, Policy policy) {
         return policy.periodic().isPresent()
                         && observation.waitsAt(Transition.TERMINATING)
                         && observation.group().desiredCapacity() > 0
@@ -318,6 +287,6 @@ public final class Leaving {
     }
 
     private Reason reason(String why) {
-        return new Reason(Rule.LEAVE_CLUSTER, why, List.of(notice.evidence()));
+        return Rule.LEAVE_CLUSTER.because(why, notice.evidence());
     }
 }

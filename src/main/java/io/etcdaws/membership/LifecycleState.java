@@ -11,8 +11,7 @@ public record LifecycleState(String apiName) {
         EXPECTED,
         /** The group is removing the instance. */
         LEAVING,
-        /** The instance is in the warm pool. */
-        NOT_YET
+        WARM_POOL
     }
 
     /** The meaning of the state. Unknown states count as expected, which never leads to a removal. */
@@ -20,7 +19,7 @@ public record LifecycleState(String apiName) {
         if (apiName.startsWith("Terminat") || apiName.startsWith("Detach")) {
             return Standing.LEAVING;
         }
-        return apiName.startsWith("Warmed") ? Standing.NOT_YET : Standing.EXPECTED;
+        return apiName.startsWith("Warmed") ? Standing.WARM_POOL : Standing.EXPECTED;
     }
 
     /** Whether a lifecycle hook delays this transition. */

@@ -1,10 +1,6 @@
 package io.etcdaws.membership;
 
-/**
- * The id of an etcd member: an unsigned 64-bit number.
- *
- * @param value the bits of the number
- */
+/** The id of an etcd member: an unsigned 64-bit number. */
 public record MemberId(long value) implements Comparable<MemberId> {
     /** Reads the decimal spelling of etcd's v3 API. */
     public static MemberId parseDecimal(String text) {

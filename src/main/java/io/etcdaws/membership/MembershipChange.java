@@ -19,6 +19,12 @@ public sealed interface MembershipChange {
     /** Whether the healthy members are a quorum during and after this change. */
     boolean keepsQuorum(ClusterView view, Set<MemberId> healthy);
 
+    /**
+     * Whether it cannot cost the quorum, whatever other changes are made at the same time. Such a change never reduces
+     * {@code 2 * healthy voters - all voters}.
+     */
+    boolean neverCostsQuorum(ClusterView view);
+
     private static long count(List<Member> members, Set<MemberId> healthy) {
         return members.stream().filter(it -> healthy.contains(it.id())).count();
     }
@@ -43,6 +49,11 @@ public sealed interface MembershipChange {
         @Override
         public boolean isInEffect(List<Member> members) {
             return members.stream().anyMatch(it -> it.peerUrlTexts().contains(peerUrl.text()));
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return learner;
         }
 
         @Override
@@ -96,6 +107,11 @@ public sealed interface MembershipChange {
         }
 
         @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return !(view.stateOf(member) instanceof PeerState.Serving);
+        }
+
+        @Override
         public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
             List<Member> others = view.votersExcept(member);
             return count(others, healthy) >= ClusterView.quorumOf(others.size());
@@ -122,6 +138,11 @@ public sealed interface MembershipChange {
         @Override
         public boolean isInEffect(List<Member> members) {
             return members.stream().anyMatch(it -> it.id().equals(member.id()) && it.voter());
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return true; // Only healthy learners are promoted.
         }
 
         @Override
@@ -156,6 +177,11 @@ public sealed interface MembershipChange {
             return members.stream()
                     .anyMatch(it ->
                             it.id().equals(member.id()) && it.peerUrlTexts().equals(List.of(peerUrl.text())));
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return false;
         }
 
         @Override

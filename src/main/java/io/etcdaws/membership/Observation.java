@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.PeerState.Serving;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that one round has seen. Decisions use only this and the {@link Policy}.
@@ -81,7 +83,35 @@ public record Observation(
                 continuity);
     }
 
-    /** Whether this node has a peers file. */
+    Optional<ClusterMark> mark() {
+        return group.clusterMark();
+    }
+
+    boolean isSelf(InstanceId instance) {
+        return self.id().equals(instance);
+    }
+
+    Stream<Instance> otherInstances() {
+        return group.instances().stream().filter(instance -> !isSelf(instance.id()));
+    }
+
+    /** What a probe saw of the etcd on an instance. */
+    Optional<PeerState> etcdOn(Instance instance) {
+        return instance.address().map(peers::get);
+    }
+
+    <T extends PeerState> Stream<T> peers(Class<T> state) {
+        return peers.values().stream().filter(state::isInstance).map(state::cast);
+    }
+
+    List<String> etcdVersions() {
+        return peers(Serving.class).map(Serving::version).distinct().sorted().toList();
+    }
+
+    boolean hasPassed(Duration time, Instant since) {
+        return Duration.between(since, now).compareTo(time) >= 0;
+    }
+
     public boolean peersFilePresent() {
         return peersFile != PeersFileState.MISSING;
     }
@@ -108,8 +138,8 @@ public record Observation(
 
     /** Whether there are other instances, and none of them can be asked. */
     public boolean reachesNoOther() {
-        List<PeerState> others = group.expected().stream()
-                .filter(instance -> !instance.id().equals(self.id()))
+        List<PeerState> others = otherInstances()
+                .filter(Instance::expected)
                 .flatMap(instance -> instance.address().stream())
                 .map(address -> peers.getOrDefault(address, PeerState.Silent.NOT_ASKED))
                 .toList();
@@ -137,7 +167,7 @@ public record Observation(
     Optional<DataDirectory.Identity> identity() {
         Optional<DataDirectory.Identity> ofData =
                 dataDirectory.copiedFrom(self.id()).isPresent() ? Optional.empty() : dataDirectory.identity();
-        return ofData.or(() -> ownEtcd() instanceof PeerState.Serving serving
+        return ofData.or(() -> ownEtcd() instanceof Serving serving
                 ? Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()))
                 : Optional.empty());
     }
@@ -152,7 +182,7 @@ public record Observation(
         return sightingOf(member)
                 .flatMap(Sighting::instance)
                 .flatMap(group::find)
-                .or(() -> group.behind(member));
+                .or(() -> group.instanceOf(member));
     }
 
     /** The expected instances without a member in this list. */

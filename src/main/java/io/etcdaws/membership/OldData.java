@@ -1,13 +1,10 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterFinder.Found;
-import io.etcdaws.membership.ClusterFinder.Quorate;
 import io.etcdaws.membership.DataDirectory.Identity;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.PeerState.NotServing;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,25 +35,22 @@ final class OldData {
                 .dataDirectory()
                 .identity()
                 .map(own -> new OldData(own, observation, policy))
-                .flatMap(old -> old.replaced(found).or(() -> old.removed(found)));
+                .flatMap(old -> old.setAsideIfReplaced(found).or(() -> old.setAsideIfRemoved(found)));
     }
 
-    private Optional<Decision> replaced(Found found) {
-        Optional<ClusterMark> mark = observation.group().clusterMark().filter(it -> it.replaces(own.cluster()));
+    private Optional<Decision> setAsideIfReplaced(Found found) {
+        Optional<ClusterMark> mark = observation.mark().filter(it -> it.replaces(own.cluster()));
         if (mark.isEmpty()) {
             return Optional.empty();
         }
         String why = "the data on this node belongs to cluster " + own.cluster() + ", which was replaced by "
                 + mark.get().cluster();
-        boolean successor = found instanceof Quorate quorate
-                && mark.get().names(quorate.view().id());
-        if (successor || isAwaitedBy(mark.get())) {
+        Optional<ClusterId> serving = found.withQuorum().map(ClusterView::id);
+        if (serving.filter(mark.get()::names).isPresent() || isAwaitedBy(mark.get())) {
             return Optional.of(setAside(observation, policy, reason(why)));
         }
         String waitingFor = "cluster " + mark.get().cluster() + " to serve";
-        boolean returned = mark.get().forming()
-                && found instanceof Quorate quorate
-                && quorate.view().id().equals(own.cluster());
+        boolean returned = mark.get().forming() && serving.equals(Optional.of(own.cluster()));
         return Optional.of(
                 returned
                         ? Wait.untilSafe(
@@ -71,24 +65,19 @@ final class OldData {
 
     /** Whether the replacement is forming and may need the vote of this node. */
     private boolean isAwaitedBy(ClusterMark mark) {
-        return observation.peers().values().stream()
-                .anyMatch(state -> state instanceof PeerState.Forming forming
-                        && mark.names(forming.cluster())
-                        && forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
+        return observation
+                .peers(PeerState.Forming.class)
+                .filter(forming -> mark.names(forming.cluster()))
+                .anyMatch(forming -> forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
     }
 
-    private Optional<Decision> removed(Found found) {
-        boolean removed = found instanceof Quorate quorate
-                && quorate.view().id().equals(own.cluster())
-                && quorate.view().members().stream()
-                        .noneMatch(member -> member.id().equals(own.member()));
-        return removed
-                ? Optional.of(setAside(
-                        observation,
-                        policy,
-                        reason("the data on this node belongs to member " + own.member()
-                                + ", which was removed from cluster " + own.cluster())))
-                : Optional.empty();
+    private Optional<Decision> setAsideIfRemoved(Found found) {
+        return found.withQuorum()
+                .filter(view -> view.id().equals(own.cluster())
+                        && view.find(own.member()).isEmpty())
+                .map(view -> reason("the data on this node belongs to member " + own.member()
+                        + ", which was removed from cluster " + own.cluster()))
+                .map(reason -> setAside(observation, policy, reason));
     }
 
     /**
@@ -99,14 +88,14 @@ final class OldData {
         PeerState here = observation.ownEtcd();
         boolean stopped = here instanceof NotServing;
         if (policy.periodic().isPresent()) {
-            return stopped ? untilNextStart(reason) : new StopEtcd(reason);
+            return stopped ? waitForNextStart(reason) : new StopEtcd(reason);
         }
         return stopped
                 ? new SetAside(reason)
                 : Wait.untilSafe("etcd on this node to stop", "stop etcd on this node", reason);
     }
 
-    private static Decision untilNextStart(Reason reason) {
+    private static Decision waitForNextStart(Reason reason) {
         return Wait.untilSafe(
                 "a restart of etcd, which sets the old data aside",
                 "systemctl restart etcd. If its unit does not run etcd-aws --once before etcd, stop etcd and run"
@@ -115,7 +104,6 @@ final class OldData {
     }
 
     private Reason reason(String why) {
-        return new Reason(
-                Rule.SET_ASIDE_OLD_DATA, why, List.of("this node has " + Describe.data(observation.dataDirectory())));
+        return Rule.SET_ASIDE_OLD_DATA.because(why, Describe.ownData(observation.dataDirectory()));
     }
 }

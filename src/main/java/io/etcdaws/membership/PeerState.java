@@ -15,22 +15,22 @@ public sealed interface PeerState {
     String summary();
 
     /** The cluster that the peer reports. */
-    default Optional<ClusterId> toldCluster() {
+    default Optional<ClusterId> reportedCluster() {
         return Optional.empty();
     }
 
     /** The members that the peer reports. */
-    default List<Member> toldMembers() {
+    default List<Member> reportedMembers() {
         return List.of();
     }
 
     /** Whether it reports a cluster version. Without one, etcd cannot join. */
-    default boolean tellsClusterVersion() {
+    default boolean reportsClusterVersion() {
         return false;
     }
 
     /** Whether no etcd with data runs there. */
-    default boolean quiet() {
+    default boolean isQuiet() {
         return false;
     }
 
@@ -40,7 +40,7 @@ public sealed interface PeerState {
         String clusterVersion();
 
         @Override
-        default boolean tellsClusterVersion() {
+        default boolean reportsClusterVersion() {
             return !clusterVersion().isEmpty() && !clusterVersion().equals("not_decided");
         }
 
@@ -49,12 +49,12 @@ public sealed interface PeerState {
         List<Member> members();
 
         @Override
-        default Optional<ClusterId> toldCluster() {
+        default Optional<ClusterId> reportedCluster() {
             return Optional.of(cluster());
         }
 
         @Override
-        default List<Member> toldMembers() {
+        default List<Member> reportedMembers() {
             return members();
         }
     }
@@ -142,7 +142,7 @@ public sealed interface PeerState {
         }
 
         @Override
-        public boolean quiet() {
+        public boolean isQuiet() {
             return true;
         }
 
@@ -180,7 +180,7 @@ public sealed interface PeerState {
     /** Both ports refuse connections, so no etcd runs there. */
     record NotServing() implements PeerState {
         @Override
-        public boolean quiet() {
+        public boolean isQuiet() {
             return true;
         }
 

@@ -7,11 +7,14 @@ import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
-import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Policy.Periodic;
+import io.etcdaws.membership.Removal.NotYet;
 import io.etcdaws.membership.Removal.Removable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rules of periodic mode for a node with a healthy member. The first that applies decides, one per round:
@@ -38,7 +41,7 @@ final class PeriodicRules {
     private final Learners learners;
     private final Turn turn;
 
-    private PeriodicRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
+    PeriodicRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
         this.own = own;
         this.view = view;
         this.observation = observation;
@@ -52,63 +55,49 @@ final class PeriodicRules {
      *
      * @param file the peers file for the next start of etcd
      */
-    static Decision decide(
-            Member own,
-            ClusterView view,
-            InitialCluster file,
-            Observation observation,
-            Policy policy,
-            Periodic periodic) {
-        PeriodicRules rules = new PeriodicRules(own, view, observation, policy, periodic);
-        return rules.markGroup()
-                .or(rules::completeLaunch)
-                .or(rules::removeDeadMember)
-                .or(rules::promoteReadyLearner)
-                .or(rules::removeStuckLearner)
-                .or(rules::removeOutsideLearner)
-                .or(rules::correctPeerUrl)
-                .or(rules::waitForOthers)
-                .orElseGet(() -> new Converged(
-                        file,
-                        rules.reason(
-                                Rule.NO_CHANGE_NEEDED,
-                                view.voters().size() == 1
-                                        ? "the only voter is healthy and matches the group"
-                                        : "all " + view.voters().size() + " voters are healthy and match the group")));
+    Decision decide(InitialCluster file) {
+        return markGroup()
+                .or(this::completeLaunch)
+                .or(this::removeDeadMember)
+                .or(this::promoteReadyLearner)
+                .or(this::removeStuckLearner)
+                .or(this::removeOutsideLearner)
+                .or(this::correctPeerUrl)
+                .or(this::waitForOthers)
+                .orElseGet(() -> converged(file));
     }
 
     private Optional<Decision> markGroup() {
         if (observation.continuity().markRefused()) {
             return Optional.empty();
         }
-        Optional<ClusterMark> mark = observation.group().clusterMark();
+        Optional<ClusterMark> mark = observation.mark();
         if (mark.isEmpty()) {
-            return firstMark(ClusterMark.of(view.id()), "the group has no tag that names it yet");
+            return writeFirstMark(ClusterMark.of(view.id()), "the group has no tag that names it yet");
         }
         return mark.get().forming()
-                ? firstMark(mark.get().served(view.id()), "the group's tag still says that it is forming")
-                : overwritten(mark.get());
+                ? writeFirstMark(mark.get().served(view.id()), "the group's tag still says that it is forming")
+                : overwriteMark(mark.get());
     }
 
     /** Two nodes may write the same mark. */
-    private Optional<Decision> firstMark(ClusterMark mark, String why) {
-        return turn.comesAfter(observation.continuity().unmarkedSince())
-                ? Optional.of(recorded(mark, "the cluster has quorum, and " + why))
+    private Optional<Decision> writeFirstMark(ClusterMark mark, String why) {
+        return turn.hasCome(observation.continuity().unmarkedSince())
+                ? Optional.of(writeMark(mark, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }
 
     /** Only the leader's node does this. */
-    private Optional<Decision> overwritten(ClusterMark mark) {
-        boolean due =
-                turn.leads() && policy.givenUp().filter(mark.cluster()::equals).isPresent() && !mark.names(view.id());
+    private Optional<Decision> overwriteMark(ClusterMark mark) {
+        boolean due = turn.leads() && policy.givesUp(mark.cluster()) && !mark.names(view.id());
         return due && view.voters().stream().allMatch(view::healthy)
-                ? Optional.of(recorded(
+                ? Optional.of(writeMark(
                         mark.replacedBy(view.id()),
                         "all voters are healthy, and --force-new-cluster gave up cluster " + mark.cluster()))
                 : Optional.empty();
     }
 
-    private Decision recorded(ClusterMark mark, String why) {
+    private Decision writeMark(ClusterMark mark, String why) {
         return new WriteMark(mark, reason(Rule.MARK_GROUP, why));
     }
 
@@ -125,7 +114,7 @@ final class PeriodicRules {
             if (Removal.judge(member, view, observation, policy) instanceof Removable removable) {
                 return Optional.of(turn.take(
                         new Remove(member, removable.mayBeCutOff()),
-                        new Reason(Rule.REMOVE_DEAD_MEMBER, removable.why(), removable.evidence())));
+                        Rule.REMOVE_DEAD_MEMBER.because(removable.why(), removable.evidence())));
             }
         }
         return Optional.empty();
@@ -141,16 +130,17 @@ final class PeriodicRules {
     }
 
     private Optional<Decision> removeStuckLearner() {
-        return expire(learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time");
+        return removeFirstOf(
+                learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time");
     }
 
     private Optional<Decision> removeOutsideLearner() {
-        return expire(
+        return removeFirstOf(
                 learners.outside(policy.removeAfter()),
                 " is outside the group and blocks an instance that waits to join: etcd accepts one learner at a time");
     }
 
-    private Optional<Decision> expire(List<Member> of, String why) {
+    private Optional<Decision> removeFirstOf(List<Member> of, String why) {
         return of.stream()
                 .filter(learner -> !learner.equals(own))
                 .filter(view::keepsQuorumWithout)
@@ -161,7 +151,7 @@ final class PeriodicRules {
     private Optional<Decision> correctPeerUrl() {
         return view.voters().stream()
                 .filter(Member::started)
-                .flatMap(voter -> addressNow(voter).stream()
+                .flatMap(voter -> newAddressOf(voter).stream()
                         .filter(address -> view.members().stream().noneMatch(other -> other.isAt(address)))
                         .map(policy::peerUrl)
                         .filter(url -> view.keepsQuorumWhileAway(voter) || isSureOf(url, voter))
@@ -186,7 +176,7 @@ final class PeriodicRules {
     }
 
     /** The new address of a voter whose peer URLs are outdated, if its etcd answers there. */
-    private Optional<Address> addressNow(Member voter) {
+    private Optional<Address> newAddressOf(Member voter) {
         return InstanceId.fromName(voter.name())
                 .flatMap(observation.group()::find)
                 .filter(Instance::expected)
@@ -194,23 +184,42 @@ final class PeriodicRules {
                         .map(PeerUrl::host)
                         .noneMatch(host -> host.isName() || instance.isAt(host)))
                 .flatMap(Instance::address)
-                .filter(address -> observation.peers().get(address) instanceof Serving serving
-                        && serving.self().equals(voter.id())
-                        && serving.cluster().equals(view.id()));
+                .filter(address -> ClusterFinder.isMember(observation.peers().get(address), voter.id(), view.id()));
     }
 
+    /** Waits for the remaining steps until members and group match. */
     private Optional<Decision> waitForOthers() {
-        Unfinished unfinished = Unfinished.of(view, observation, policy, learners);
-        if (unfinished.isEmpty()) {
+        List<String> time = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        List<Member> ourLearners = learners.ours();
+        for (Member member : view.members()) {
+            if (Removal.judge(member, view, observation, policy) instanceof NotYet notYet) {
+                (notYet.timePasses() ? time : others).add(notYet.until());
+            } else if (!member.started()) {
+                others.add(member + " to start");
+            } else if (member.voter() && !view.healthy(member)) {
+                others.add(member + " to become healthy");
+            } else if (ourLearners.contains(member)) {
+                others.add(member + " to become a voter");
+            }
+        }
+        observation.expectedWithout(view.members()).forEach(it -> others.add(Describe.instance(it) + " to join"));
+        if (time.isEmpty() && others.isEmpty()) {
             return Optional.empty();
         }
-        String waitingFor = String.join("; ", unfinished.all());
+        String waitingFor = Stream.concat(time.stream(), others.stream()).collect(Collectors.joining("; "));
         Reason reason = reason(Rule.WAIT_FOR_OTHERS, "members and group do not match yet");
-        return Optional.of(
-                unfinished.others().isEmpty() ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
+        return Optional.of(others.isEmpty() ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
+    }
+
+    private Decision converged(InitialCluster file) {
+        String why = view.voters().size() == 1
+                ? "the only voter is healthy and matches the group"
+                : "all " + view.voters().size() + " voters are healthy and match the group";
+        return new Converged(file, reason(Rule.NO_CHANGE_NEEDED, why));
     }
 
     private Reason reason(Rule rule, String why) {
-        return new Reason(rule, why, Describe.members(view));
+        return rule.because(why, Describe.members(view));
     }
 }

@@ -43,4 +43,8 @@ public record Policy(
     public PeerUrl peerUrl(Address address) {
         return PeerUrl.of(peerScheme, address, peerPort);
     }
+
+    boolean givesUp(String cluster) {
+        return givenUp.equals(Optional.of(cluster));
+    }
 }

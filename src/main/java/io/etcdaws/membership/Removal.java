@@ -55,14 +55,14 @@ final class Removal {
                 && (sighting.state().terminal() || sighting.reads() >= 2);
         if (!proven) {
             return new NotYet(
-                    "confirmation that " + fate(member, sighting) + " ("
+                    "confirmation that " + describeLoss(member, sighting) + " ("
                             + Describe.duration(proof.get().minus(sighting.lasting())) + " left)",
                     true);
         }
         return guardQuorum(member, view)
                 .<Verdict>map(forbidden -> new NotYet("more healthy voters: " + forbidden, false))
                 .orElseGet(() -> new Removable(
-                        fate(member, sighting),
+                        describeLoss(member, sighting),
                         evidence(member, view, sighting),
                         sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));
     }
@@ -74,7 +74,7 @@ final class Removal {
                 ? Optional.empty()
                 : Optional.of("without " + member + " the cluster needs " + ClusterView.quorumOf(left.size())
                         + " healthy voters and has "
-                        + left.stream().filter(view::inReach).count() + Describe.missingVoters(left, view));
+                        + left.stream().filter(view::isReachable).count() + Describe.missingVoters(left, view));
     }
 
     /** Whether no etcd answers as this member. */
@@ -126,7 +126,7 @@ final class Removal {
         return Optional.of(sighting.instance().isPresent() ? policy.confirmAfter() : policy.removeAfter());
     }
 
-    private static String fate(Member member, Sighting sighting) {
+    private static String describeLoss(Member member, Sighting sighting) {
         String instance = sighting.instance()
                 .map(InstanceId::toString)
                 .orElse("the instance at " + member.peerUrls().get(0).host());

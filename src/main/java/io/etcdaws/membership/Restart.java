@@ -4,7 +4,6 @@ import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.WritePeersFile;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -46,52 +45,42 @@ public final class Restart {
         if (isGivenUp(known.data(), policy) && known.mark().isEmpty()) {
             return Optional.of(new Refuse(
                     "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
-                    new Reason(
-                            Rule.START_WITH_OWN_DATA,
+                    Rule.START_WITH_OWN_DATA.because(
                             "--force-new-cluster names the cluster of this node's data, and without the group's tag"
                                     + " it is unknown whether that cluster was replaced",
-                            List.of("this node has " + Describe.data(known.data())))));
+                            Describe.ownData(known.data()))));
         }
-        if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced(known.data(), known.mark())) {
+        boolean mayBeReplaced = known.mark().stream().anyMatch(mark -> mayBeReplaced(known.data(), mark));
+        if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced) {
             return Optional.empty();
         }
         String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
-        Reason reason = new Reason(
-                Rule.START_WITH_OWN_DATA,
-                "this node has its own data, so etcd starts with it at once" + flag,
-                List.of("this node has " + Describe.data(known.data())));
+        Reason reason = Rule.START_WITH_OWN_DATA.because(
+                "this node has its own data, so etcd starts with it at once" + flag, Describe.ownData(known.data()));
         return known.peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))
                 : known.node().map(node -> new WritePeersFile(InitialClusters.toRestart(node, policy), reason));
     }
 
     private static boolean isGivenUp(DataDirectory data, Policy policy) {
-        return data.identity()
-                .filter(own -> policy.givenUp()
-                        .filter(own.cluster().toString()::equals)
-                        .isPresent())
-                .isPresent();
+        return data.cluster().map(ClusterId::toString).filter(policy::givesUp).isPresent();
     }
 
     static Optional<Decision> refuseDataWithoutLog(DataDirectory data) {
         return data.content() != DataDirectory.Content.WITHOUT_LOG
                 ? Optional.empty()
-                : Optional.of(new Refuse(
-                        "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
-                                + " mount it. If the log is lost, move etcd's member directory away; the node then"
-                                + " joins as a new member",
-                        new Reason(
-                                Rule.START_WITH_OWN_DATA,
-                                "the data on this node has no write-ahead log, so etcd would lose acknowledged writes",
-                                List.of())));
+                : Optional.of(
+                        new Refuse(
+                                "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
+                                        + " mount it. If the log is lost, move etcd's member directory away; the node then"
+                                        + " joins as a new member",
+                                Rule.START_WITH_OWN_DATA.because(
+                                        "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
     }
 
-    private static boolean mayBeReplaced(DataDirectory data, Optional<ClusterMark> mark) {
-        return mark.filter(it -> data.identity()
-                        .map(own -> it.replaces(own.cluster()))
-                        .orElseGet(
-                                () -> !it.replaced().isEmpty() || it.restore().isPresent()))
-                .isPresent();
+    private static boolean mayBeReplaced(DataDirectory data, ClusterMark mark) {
+        boolean replacesAny = !mark.replaced().isEmpty() || mark.restore().isPresent();
+        return data.cluster().map(mark::replaces).orElse(replacesAny);
     }
 
     /**
@@ -115,7 +104,7 @@ public final class Restart {
                 .flatMap(member -> InstanceId.fromName(member.name()));
         return refuseCopiedData(data, self)
                 .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
-                .or(() -> servesElsewhere(observation).map(address -> copy("the node at " + address, data)));
+                .or(() -> servesElsewhere(observation).map(address -> refuseCopyFrom("the node at " + address, data)));
     }
 
     /**
@@ -134,18 +123,14 @@ public final class Restart {
     }
 
     private static Optional<Decision> refuseCopiedData(DataDirectory data, InstanceId self) {
-        return data.copiedFrom(self).map(origin -> copy("instance " + origin, data));
+        return data.copiedFrom(self).map(origin -> refuseCopyFrom("instance " + origin, data));
     }
 
     /** The other address at which the member of this data serves, if any. */
     static Optional<Address> servesElsewhere(Observation observation) {
-        Address here = observation.self().address();
-        return observation.peers().get(here) instanceof PeerState.NotServing
-                ? observation
-                        .dataDirectory()
-                        .identity()
-                        .flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()))
-                : Optional.empty();
+        Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
+        return identity.filter(own -> observation.ownEtcd() instanceof PeerState.NotServing)
+                .flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()));
     }
 
     /**
@@ -156,23 +141,19 @@ public final class Restart {
         PeerState here = observation.ownEtcd();
         boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
                 || (here instanceof PeerState.Serving serving && !serving.healthy());
+        DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
+        if (own == null || !withoutQuorum || policy.periodic().isEmpty()) {
+            return Optional.empty();
+        }
         return observation
-                .dataDirectory()
-                .identity()
-                .filter(own -> withoutQuorum && policy.periodic().isPresent())
-                .flatMap(own -> observation.group().instances().stream()
-                        .filter(instance ->
-                                !instance.id().equals(observation.self().id()))
-                        .filter(instance -> instance.address()
-                                .map(observation.peers()::get)
-                                .filter(state -> ClusterFinder.isMember(state, own.member(), own.cluster()))
-                                .filter(state -> state instanceof PeerState.Serving serving && serving.healthy())
-                                .isPresent())
-                        .findFirst())
-                .map(twin -> new StopEtcd(new Reason(
-                        Rule.REFUSE_COPIED_DATA,
+                .otherInstances()
+                .filter(other -> observation.etcdOn(other).orElse(null) instanceof PeerState.Serving there
+                        && there.healthy()
+                        && ClusterFinder.isMember(there, own.member(), own.cluster()))
+                .findFirst()
+                .map(twin -> new StopEtcd(Rule.REFUSE_COPIED_DATA.because(
                         "the same member serves on instance " + twin.id() + ", so one of the two disks is a copy",
-                        List.of("this node has " + Describe.data(observation.dataDirectory())))));
+                        Describe.ownData(observation.dataDirectory()))));
     }
 
     static String wayOutOfCopy(String origin) {
@@ -180,19 +161,17 @@ public final class Restart {
                 + " terminate " + origin + " and delete the file etcd-aws-instance beside the data instead";
     }
 
-    private static Decision copy(String origin, DataDirectory data) {
+    private static Decision refuseCopyFrom(String origin, DataDirectory data) {
         return new Refuse(
                 wayOutOfCopy(origin),
-                new Reason(
-                        Rule.REFUSE_COPIED_DATA,
+                Rule.REFUSE_COPIED_DATA.because(
                         "the data on this node was copied from " + origin
                                 + ", and two members with the same id would lose acknowledged writes",
-                        List.of("this node has " + Describe.data(data))));
+                        Describe.ownData(data)));
     }
 
     static Decision decide(String why, Observation observation, Policy policy) {
-        Reason reason =
-                new Reason(Rule.START_WITH_OWN_DATA, "etcd can start with the data on this node; " + why, List.of());
+        Reason reason = Rule.START_WITH_OWN_DATA.because("etcd can start with the data on this node; " + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
         // second cluster.
         return observation.peersFile() == PeersFileState.CURRENT

@@ -1,9 +1,5 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterFinder.Disagreeing;
-import io.etcdaws.membership.ClusterFinder.Found;
-import io.etcdaws.membership.ClusterFinder.Quorate;
-import io.etcdaws.membership.ClusterFinder.Several;
 import io.etcdaws.membership.ClusterMark.Restore;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
@@ -42,17 +38,17 @@ public final class Restoring {
     // What every node does while a snapshot is restored.
 
     static Optional<Decision> decide(Found found, Observation observation, Policy policy) {
-        Optional<ClusterMark> mark = observation.group().clusterMark();
+        Optional<ClusterMark> mark = observation.mark();
         Optional<Restore> restore = mark.flatMap(ClusterMark::restore);
         if (restore.isEmpty() || isRestored(mark.get(), found, observation)) {
             return Optional.empty();
         }
-        if (serves(found) && !restore.get().replace()) {
+        if (found.serves() && !restore.get().replace()) {
             return Optional.of(cancel(mark.get(), found, observation));
         }
         String cluster = mark.get().cluster();
-        if (restore.get().on().equals(observation.self().id())) {
-            return Optional.of(Leaving.holdOr(
+        if (observation.isSelf(restore.get().on())) {
+            return Optional.of(Leaving.waitAndExtendHook(
                     "the restore on this node to finish",
                     "run etcd-aws snapshot restore again on this node if it was interrupted",
                     reason("a snapshot is being restored on this node as cluster " + cluster, observation),
@@ -80,7 +76,7 @@ public final class Restoring {
                                 observation)))
                 .orElseGet(() -> Wait.untilSafe(
                         "only the restored cluster, or the one before it, to serve",
-                        Several.WAY_OUT,
+                        Found.WAY_OUT_OF_SEVERAL,
                         reason("another cluster serves, which " + restores + " may not see", observation)));
     }
 
@@ -89,18 +85,15 @@ public final class Restoring {
      * mistake does not count.
      */
     private static Optional<ClusterMark> cancelled(ClusterMark mark, Found found) {
-        return serving(found)
+        return found.serving()
                 .filter(serving -> mark.replaced().isEmpty() || mark.replaced().contains(serving.toString()))
                 .map(mark::served);
     }
 
     /** Whether the restored cluster serves, or this node has its data. */
     private static boolean isRestored(ClusterMark mark, Found found, Observation observation) {
-        return serving(found).filter(mark::names).isPresent()
-                || observation
-                        .identity()
-                        .filter(own -> mark.names(own.cluster()))
-                        .isPresent();
+        return found.serving().filter(mark::names).isPresent()
+                || observation.identity().stream().anyMatch(own -> mark.names(own.cluster()));
     }
 
     private static Optional<Decision> giveUpData(Observation observation, Policy policy, Reason reason) {
@@ -139,17 +132,16 @@ public final class Restoring {
     }
 
     private static Reason reason(String why, Observation observation) {
-        return new Reason(Rule.RESTORE_SNAPSHOT, why, List.of(Describe.data(observation.dataDirectory())));
+        return Rule.RESTORE_SNAPSHOT.because(why, Describe.data(observation.dataDirectory()));
     }
 
     // What the restoring node does.
 
     /** Why no restore may begin on this node, and the way out; empty if it may. */
     public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
-        Optional<Restore> underWay = observation.group().clusterMark().flatMap(ClusterMark::restore);
-        boolean repeated = underWay.filter(
-                        restore -> restore.on().equals(observation.self().id()))
-                .isPresent();
+        Optional<Restore> underWay = observation.mark().flatMap(ClusterMark::restore);
+        boolean repeated =
+                underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
         if (!observation.isExpected() && !repeated) {
             return Optional.of(refuse(
                     "run the command on an instance that is in service",
@@ -173,16 +165,16 @@ public final class Restoring {
     }
 
     private static Optional<Refuse> mayStillServe(Found found, Observation observation) {
-        if (serves(found)) {
+        if (found.serves()) {
             return Optional.of(refuse(
                     "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
                     "the group's cluster serves with quorum"));
         }
-        List<String> unclear = observation.group().instances().stream()
-                .filter(instance -> !instance.id().equals(observation.self().id()))
+        List<String> unclear = observation
+                .otherInstances()
                 .filter(instance -> instance.state() == InstanceState.RUNNING)
-                .filter(instance -> instance.address()
-                        .map(observation.peers()::get)
+                .filter(instance -> observation
+                        .etcdOn(instance)
                         .filter(state -> state instanceof Silent || state instanceof Rejected)
                         .isPresent())
                 .map(Describe::instance)
@@ -199,24 +191,12 @@ public final class Restoring {
 
     /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
     public static boolean isLost(Instant since, Observation observation) {
-        return Duration.between(since, observation.now()).compareTo(RECOVERY) >= 0;
-    }
-
-    private static boolean serves(Found found) {
-        return serving(found).isPresent() || (found instanceof Several several && several.serving());
-    }
-
-    /** The only cluster that has quorum, even if its members are not certain. */
-    private static Optional<ClusterId> serving(Found found) {
-        if (found instanceof Quorate quorate) {
-            return Optional.of(quorate.view().id());
-        }
-        return found instanceof Disagreeing disagreeing ? Optional.of(disagreeing.id()) : Optional.empty();
+        return observation.hasPassed(RECOVERY, since);
     }
 
     /** Old members that do not obey the group's mark, if they are a quorum. */
     private static List<String> membersOutside(Observation observation) {
-        Optional<ClusterView> view = SeenCluster.in(observation).map(SeenCluster::view);
+        Optional<ClusterView> view = ClusterFinder.find(observation).view();
         List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
         List<String> outside = voters.stream()
                 .filter(voter -> !Self.isHere(voter, observation))
@@ -245,7 +225,7 @@ public final class Restoring {
     public static Optional<Refuse> mayReplace(ClusterId old, Map<Address, PeerState> members, Observation observation) {
         List<String> outside = members.entrySet().stream()
                 .filter(member ->
-                        member.getValue().toldCluster().filter(old::equals).isPresent())
+                        member.getValue().reportedCluster().filter(old::equals).isPresent())
                 .map(Map.Entry::getKey)
                 .filter(address -> observation.group().findAt(address).isEmpty())
                 .map(Address::toString)
@@ -264,15 +244,12 @@ public final class Restoring {
     }
 
     private static Refuse refuse(String wayOut, String why) {
-        return new Refuse(wayOut, new Reason(Rule.RESTORE_SNAPSHOT, why, List.of()));
+        return new Refuse(wayOut, Rule.RESTORE_SNAPSHOT.because(why));
     }
 
     /** The mark that the group has or should have now. A node that cannot write it must not stop anything. */
     public static Optional<ClusterMark> presentMark(Observation observation) {
-        return observation
-                .group()
-                .clusterMark()
-                .or(() -> observation.identity().map(own -> ClusterMark.of(own.cluster())));
+        return observation.mark().or(() -> observation.identity().map(own -> ClusterMark.of(own.cluster())));
     }
 
     /**
@@ -281,30 +258,25 @@ public final class Restoring {
      * @param replace whether the operator wants that although a cluster serves
      */
     public static ClusterMark mark(ClusterId restored, Observation observation, boolean replace) {
-        Optional<ClusterMark> before = observation.group().clusterMark();
+        Optional<ClusterMark> before = observation.mark();
         Stream<String> marked =
                 before.stream().flatMap(mark -> Stream.concat(Stream.of(mark.cluster()), mark.replaced().stream()));
         Stream<ClusterId> seen = Stream.concat(
-                observation.dataDirectory().identity().map(DataDirectory.Identity::cluster).stream(),
+                observation.dataDirectory().cluster().stream(),
                 observation.group().clusters(observation.peers(), observation.self()).stream());
-        List<String> replaced = Stream.concat(seen.map(ClusterId::toString), marked)
-                .filter(old -> !old.equals(restored.toString()))
-                .toList();
-        return new ClusterMark(
-                restored.toString(),
-                replaced,
-                true,
-                Optional.of(new Restore(observation.self().id(), List.of(), replace)));
+        List<String> replaced =
+                Stream.concat(seen.map(ClusterId::toString), marked).toList();
+        Restore restore = new Restore(observation.self().id(), List.of(), replace);
+        return new ClusterMark(restored.toString(), replaced, true, Optional.of(restore));
     }
 
     /** Whether the group's mark says that this node restores that cluster. */
     public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
-                .group()
-                .clusterMark()
+                .mark()
                 .filter(mark -> mark.names(restored))
                 .flatMap(ClusterMark::restore)
-                .filter(restore -> restore.on().equals(observation.self().id()))
+                .filter(restore -> observation.isSelf(restore.on()))
                 .isPresent();
     }
 
@@ -355,9 +327,9 @@ public final class Restoring {
      * or is terminated. Silence proves nothing, and neither does a stopped etcd or instance: both may come back with their data.
      */
     public static Start mayStart(ClusterId restored, Observation observation) {
-        Optional<ClusterMark> mark = observation.group().clusterMark();
+        Optional<ClusterMark> mark = observation.mark();
         Optional<Restore> restore = mark.flatMap(ClusterMark::restore);
-        if (restore.filter(it -> !it.on().equals(observation.self().id())).isPresent()) {
+        if (restore.filter(it -> !observation.isSelf(it.on())).isPresent()) {
             return new Overtaken(restore.get().on());
         }
         if (!isUnderWayHere(restored, observation)) {
@@ -367,8 +339,8 @@ public final class Restoring {
         if (before.isPresent() && !restore.get().replace()) {
             return new Cancelled(before.get());
         }
-        List<String> open = observation.group().instances().stream()
-                .filter(instance -> !instance.id().equals(observation.self().id()))
+        List<String> open = observation
+                .otherInstances()
                 .filter(instance -> instance.state() != InstanceState.TERMINATED)
                 .filter(instance ->
                         !restore.get().fenced().contains(instance.id()) || runsOther(restored, instance, observation))
@@ -380,9 +352,9 @@ public final class Restoring {
 
     /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the mark. */
     private static boolean runsOther(ClusterId restored, Instance instance, Observation observation) {
-        return instance.address()
-                .map(observation.peers()::get)
-                .flatMap(PeerState::toldCluster)
+        return observation
+                .etcdOn(instance)
+                .flatMap(PeerState::reportedCluster)
                 .filter(cluster -> !cluster.equals(restored))
                 .isPresent();
     }

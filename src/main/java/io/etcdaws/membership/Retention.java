@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,13 +35,10 @@ public final class Retention {
     /** The snapshots to delete, of all that a group has. */
     public static Set<SnapshotId> expired(Collection<SnapshotId> all) {
         Set<SnapshotId> expired = new HashSet<>(all);
-        all.stream()
-                .map(SnapshotId::at)
-                .max(Comparator.naturalOrder())
-                .ifPresent(newest -> all.stream()
-                        .collect(Collectors.groupingBy(SnapshotId::cluster))
-                        .values()
-                        .forEach(ofCluster -> expired.removeAll(kept(ofCluster, newest))));
+        Instant newest =
+                all.stream().map(SnapshotId::at).max(Instant::compareTo).orElse(Instant.MIN);
+        Map<ClusterId, List<SnapshotId>> byCluster = all.stream().collect(Collectors.groupingBy(SnapshotId::cluster));
+        byCluster.values().forEach(ofCluster -> expired.removeAll(kept(ofCluster, newest)));
         return expired;
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The rules, in the order in which they are evaluated. Logs, plans, the status and metrics show their names. */
@@ -54,6 +55,14 @@ public enum Rule {
     DEFRAGMENT;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+    Reason because(String why, String... evidence) {
+        return because(why, List.of(evidence));
+    }
+
+    Reason because(String why, List<String> evidence) {
+        return new Reason(this, why, evidence);
+    }
 
     /** The rule's name, such as {@code remove-dead-member}. */
     @Override

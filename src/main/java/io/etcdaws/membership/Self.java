@@ -12,27 +12,24 @@ final class Self {
         return identity.isPresent()
                 ? identity.filter(own -> own.cluster().equals(view.id()))
                         .flatMap(own -> view.find(own.member()))
-                        .filter(member -> !isAnothers(member, observation))
+                        .filter(member -> !belongsToOtherInstance(member, observation))
                 : view.members().stream()
-                        .filter(member -> isNamedLikeThis(member, observation))
+                        .filter(member -> matchesNameOrAddress(member, observation))
                         .findFirst();
     }
 
     /** Whether the member belongs to another instance, so that the data is a copy. */
-    private static boolean isAnothers(Member member, Observation observation) {
+    private static boolean belongsToOtherInstance(Member member, Observation observation) {
         boolean runsHere = observation.ownEtcd() instanceof PeerState.Serving serving
                 && serving.self().equals(member.id());
-        return !runsHere
-                && InstanceId.fromName(member.name())
-                        .filter(instance -> !instance.equals(observation.self().id()))
-                        .isPresent();
+        return !runsHere && !InstanceId.fromName(member.name()).stream().allMatch(observation::isSelf);
     }
 
     /**
      * Whether name or address belong to this node. A name of another instance wins over the address, because addresses
      * are reused.
      */
-    private static boolean isNamedLikeThis(Member member, Observation observation) {
+    private static boolean matchesNameOrAddress(Member member, Observation observation) {
         return InstanceId.fromName(member.name())
                 .map(observation.self().id()::equals)
                 .orElseGet(() -> isHere(member, observation));
@@ -43,7 +40,7 @@ final class Self {
      * it before, if etcd has run there: its votes must not be forgotten.
      */
     static boolean isAwaited(Member member, Observation observation) {
-        return isNamedLikeThis(member, observation) || (!member.started() && isHere(member, observation));
+        return matchesNameOrAddress(member, observation) || (!member.started() && isHere(member, observation));
     }
 
     /** Whether one of the member's peer URLs leads to this node. */
@@ -51,9 +48,8 @@ final class Self {
         Node self = observation.self();
         Optional<Instance> instance = observation.group().find(self.id()).filter(held -> held.isAt(self.address()));
         return member.isAt(self.address())
-                || member.peerUrls().stream()
-                        .anyMatch(url ->
-                                instance.filter(held -> held.isAt(url.host())).isPresent());
+                || (instance.isPresent()
+                        && member.peerUrls().stream().map(PeerUrl::host).anyMatch(instance.get()::isAt));
     }
 
     /** Whether the member's peer URLs certainly do not lead to this node. */

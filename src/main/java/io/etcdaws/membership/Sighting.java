@@ -34,12 +34,17 @@ public record Sighting(
     }
 
     /** The same of a member that serves: the time starts with the next answer. */
-    public Sighting provingNothing() {
+    public Sighting withoutProof() {
         return new Sighting(instance, state, inGroup, lastRead, lastRead, 0);
     }
 
     /** From the first answer to the last. */
     public Duration lasting() {
         return Duration.between(since, lastRead);
+    }
+
+    /** Whether EC2 has said so at least twice, over at least that time. */
+    boolean hasLasted(Duration time) {
+        return reads >= 2 && lasting().compareTo(time) >= 0;
     }
 }

@@ -48,24 +48,18 @@ final class Turn {
     }
 
     /** Whether this node may do what has been due since then. */
-    boolean comesAfter(Optional<Instant> dueSince) {
+    boolean hasCome(Optional<Instant> dueSince) {
         return leads() || (observation.isExpected() && takesOver(dueSince));
     }
 
     private boolean isOwn(MembershipChange change) {
-        return comesAfter(observation
-                .continuity()
-                .overdue()
-                .filter(overdue -> overdue.change().equals(change))
-                .map(Overdue::since));
+        Optional<Overdue> overdue = observation.continuity().overdue();
+        return hasCome(overdue.filter(it -> it.change().equals(change)).map(Overdue::since));
     }
 
     private boolean takesOver(Optional<Instant> dueSince) {
-        Duration patience = periodic.takeOverAfter().multipliedBy(order().indexOf(own));
-        return patience.isZero()
-                || dueSince.filter(since ->
-                                Duration.between(since, observation.now()).compareTo(patience) >= 0)
-                        .isPresent();
+        Duration delay = periodic.takeOverAfter().multipliedBy(order().indexOf(own));
+        return delay.isZero() || (dueSince.isPresent() && observation.hasPassed(delay, dueSince.get()));
     }
 
     /** The nodes in their order, the leader first. */

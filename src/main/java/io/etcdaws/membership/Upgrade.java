@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Finds what stands in the way of an upgrade of etcd to another minor version. */
 public final class Upgrade {
@@ -33,15 +32,11 @@ public final class Upgrade {
      */
     public static List<Check> to(EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys) {
         Upgrade upgrade = new Upgrade(target);
-        seen.peers().values().stream()
-                .flatMap(state -> state instanceof Serving serving ? Stream.of(serving.version()) : Stream.empty())
-                .distinct()
-                .sorted()
-                .forEach(upgrade::from);
-        upgrade.options(options);
+        seen.etcdVersions().forEach(upgrade::checkVersion);
+        upgrade.checkOptions(options);
         if (v2Keys && target.atLeast(3, 6)) {
             upgrade.fail(
-                    "the data has keys of the v2 API, and " + name(target) + " does not start with them",
+                    "the data has keys of the v2 API, and " + target + " does not start with them",
                     "migrate or delete them; see \"Upgrade from etcd 2\" in docs/upgrades.md");
         }
         if (upgrade.checks.isEmpty()) {
@@ -64,35 +59,33 @@ public final class Upgrade {
                         .isEmpty();
     }
 
-    private void from(String text) {
+    private void checkVersion(String text) {
         EtcdVersion version = EtcdVersion.parse(text);
         if (version.equals(target)) {
             return;
         }
         if (version.atLeast(target.major(), target.minor())) {
-            fail("etcd " + text + " is newer than " + name(target), "see \"Roll back\" in docs/upgrades.md");
+            fail("etcd " + text + " is newer than " + target, "see \"Roll back\" in docs/upgrades.md");
             return;
         }
         EtcdVersion next = new EtcdVersion(version.major(), version.minor() + 1);
         if (!next.equals(target)) {
-            fail(
-                    "etcd " + text + " cannot be upgraded to " + name(target) + " directly",
-                    "upgrade to " + name(next) + " first");
+            fail("etcd " + text + " cannot be upgraded to " + target + " directly", "upgrade to " + next + " first");
         } else if (EtcdVersion.patchOf(text) < READY.getOrDefault(version, 0)) {
             fail(
-                    "etcd " + text + " is too old for an upgrade to " + name(target),
-                    "install " + name(version) + "." + READY.get(version) + " or newer on all nodes first");
+                    "etcd " + text + " is too old for an upgrade to " + target,
+                    "install " + version + "." + READY.get(version) + " or newer on all nodes first");
         }
     }
 
-    private void options(Set<String> options) {
+    private void checkOptions(Set<String> options) {
         if (options.isEmpty()) {
             fail("the options of etcd on this node cannot be seen", "start etcd, and run this as root");
         }
         options.stream()
                 .filter(option -> target.atLeast(3, removedIn(option)))
                 .forEach(option -> fail(
-                        "etcd runs with " + option + ", which " + name(target) + " does not know",
+                        "etcd runs with " + option + ", which " + target + " does not know",
                         "remove it, or use the option that etcd --help names in its place"));
     }
 
@@ -109,9 +102,5 @@ public final class Upgrade {
 
     private void fail(String finding, String fix) {
         checks.add(new Check("upgrade", finding, Optional.of(fix)));
-    }
-
-    private static String name(EtcdVersion version) {
-        return version.major() + "." + version.minor();
     }
 }

@@ -118,7 +118,7 @@ final class ObservationDraft {
     List<Endpoint> probed(Address address, PeerState state) {
         peers.put(address, state);
         List<Endpoint> more = new ArrayList<>();
-        for (Member member : state.toldMembers()) {
+        for (Member member : state.reportedMembers()) {
             for (PeerUrl url : member.peerUrls()) {
                 if (!asked.containsKey(url.host())) {
                     Stream<String> usual = Stream.of(endpoints.apply(url.host()).clientUrl());
@@ -191,7 +191,7 @@ final class ObservationDraft {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
-        reads.replaceAll((member, read) -> serving.contains(member) ? read.provingNothing() : read);
+        reads.replaceAll((member, read) -> serving.contains(member) ? read.withoutProof() : read);
         memory = memory.withoutProofs(serving).withReads(reads).withClusters(group().clusters(peers, self));
         if (!group().isQuiet(peers)) {
             memory = memory.notQuiet();
@@ -338,7 +338,7 @@ final class ObservationDraft {
 
     private Map<MemberId, Member> members() {
         Map<MemberId, Member> members = new LinkedHashMap<>();
-        peers.values().forEach(state -> state.toldMembers().forEach(member -> members.put(member.id(), member)));
+        peers.values().forEach(state -> state.reportedMembers().forEach(member -> members.put(member.id(), member)));
         return members;
     }
 }

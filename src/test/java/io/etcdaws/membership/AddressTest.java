@@ -1,38 +1,30 @@
 package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Addresses are equal if they are the same host, and only then. */
 class AddressTest {
-    @Test
-    void anAddressIsNotItsPrefix() {
-        assertNotEquals(Address.parse("10.0.0.1"), Address.parse("10.0.0.10"));
-        assertNotEquals(Address.parse("10.0.0.1"), Address.parse("10.0.0.11"));
-    }
 
-    @Test
-    void everySpellingOfAnIpv6AddressIsTheSame() {
-        assertEquals(Address.parse("fd00::1"), Address.parse("FD00:0:0:0:0:0:0:1"));
-        assertEquals(Address.parse("fd00::1"), Address.parse("[fd00:0::0001]"));
-        assertNotEquals(Address.parse("fd00::1"), Address.parse("fd00::10"));
-    }
-
-    @Test
-    void anIpv4AddressMappedIntoIpv6IsTheIpv4Address() {
-        assertEquals(Address.parse("10.0.0.1"), Address.parse("::ffff:10.0.0.1"));
-    }
-
-    @Test
-    void dnsNamesAreComparedInLowerCaseWithoutTheLastDot() {
-        assertEquals(Address.parse("etcd-0.example.com"), Address.parse("ETCD-0.Example.com."));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10.0.0.1           | 10.0.0.10           | false
+            10.0.0.1           | 10.0.0.11           | false
+            10.0.0.1           | ::ffff:10.0.0.1     | true
+            fd00::1            | FD00:0:0:0:0:0:0:1  | true
+            fd00::1            | [fd00:0::0001]      | true
+            fd00::1            | fd00::10            | false
+            etcd-0.example.com | ETCD-0.Example.com. | true
+            """)
+    void allSpellingsOfAHostAreEqualButAPrefixIsNot(String one, String other, boolean equal) {
+        assertEquals(equal, Address.parse(one).equals(Address.parse(other)));
     }
 
     @Test

@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts from a healthy cluster of three and breaks one thing at a time. */
 class CheckupTest {
@@ -37,10 +39,8 @@ class CheckupTest {
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
 
     private static Scene scene() {
-        return Scene.of("a")
-                .settled()
-                .mark("c1")
-                .data(DataDirectory.of(new MemberId(1), new ClusterId(0xc1)))
+        return Scene.running("a")
+                .data("member 1 of c1")
                 .nodes(
                         "a leader version 3.6.7, InService running zone=a",
                         "b voter version 3.6.7, InService running zone=b",
@@ -67,6 +67,10 @@ class CheckupTest {
                 .toList();
     }
 
+    private void assertFails(Scene scene, String... checks) {
+        assertEquals(List.of(checks), failing(scene));
+    }
+
     private static String firstWords(String fix) {
         return Stream.of(fix.split(" ")).limit(4).collect(Collectors.joining(" "));
     }
@@ -78,73 +82,60 @@ class CheckupTest {
 
     @Test
     void findsThatTheClusterIsLostAndHowToBringItBack() {
-        Scene lost = scene().peer("a", "not-serving").peer("b", "not-serving").peer("c", "not-serving");
+        Scene lost = scene().peers("a not-serving, b not-serving, c not-serving");
         assertTrue(failing(lost).contains("cluster: start etcd on the"), failing(lost)::toString);
     }
 
     @Test
     void findsWhatIsWrongInTheGroupAndTheCluster() {
-        assertEquals(List.of("group: wait until AWS has"), failing(scene().desired(4)));
-        assertEquals(List.of("nodes: open ports 2379 and"), failing(scene().peer("c", "silent")));
-        assertEquals(List.of("nodes: on that node, see:"), failing(scene().peer("c", "not-serving")));
-        assertEquals(
-                List.of("nodes: open port 2380 between"),
-                failing(scene().peer("c", "serving version 3.6.7 no-quorum")));
-        assertEquals(List.of("versions: upgrade all members to"), failing(scene().peer("c", "serving version 3.4.38")));
-        assertEquals(List.of("versions: upgrade etcd to 3.4.38,"), failing(scene().peer("c", "serving version 3.6.4")));
-        assertEquals(List.of("mark: if the data of"), failing(scene().mark("c2")));
-        assertEquals(
-                List.of(
-                        "nodes: open port 2380 between",
-                        "nodes: on that node, see:",
-                        "nodes: on that node, see:",
-                        "cluster: bring back i-0000000b, i-0000000c:"),
-                failing(scene().peer("a", "serving version 3.6.7 no-quorum")
-                        .peer("b", "not-serving")
-                        .peer("c", "not-serving")));
+        assertFails(scene().desired(4), "group: wait until AWS has");
+        assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");
+        assertFails(scene().peer("c", "not-serving"), "nodes: on that node, see:");
+        assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: open port 2380 between");
+        assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
+        assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
+        assertFails(scene().mark("c2"), "mark: if the data of");
+        assertFails(
+                scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
+                "nodes: open port 2380 between",
+                "nodes: on that node, see:",
+                "nodes: on that node, see:",
+                "cluster: bring back i-0000000b, i-0000000c:");
     }
 
     @Test
     void findsWhatIsWrongWithTheData() {
-        DataDirectory other = DataDirectory.of(new MemberId(9), new ClusterId(0xc1));
-
-        assertEquals(List.of("data: run this as root,"), failing(scene().data(DataDirectory.UNKNOWN)));
-        assertEquals(List.of("data: set etcd.data-dir to the"), failing(scene().data(other)));
-        assertEquals(
-                List.of("data: move etcd's member directory"),
-                failing(scene().data(other.writtenOn(Lines.instanceId("b")))));
-        assertEquals(
-                List.of("database: delete keys that are"),
-                failing(scene().peer("b", "serving version 3.6.7 no-space")));
+        assertFails(scene().data("unknown"), "data: run this as root,");
+        assertFails(scene().data("member 9 of c1"), "data: set etcd.data-dir to the");
+        assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
+        assertFails(scene().peer("b", "serving version 3.6.7 no-space"), "database: delete keys that are");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
-        assertEquals(
-                List.of("database: save a snapshot of"),
-                failing(scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt)));
+        assertFails(scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt), "database: save a snapshot of");
         quota = 110_000_000;
-        assertEquals(List.of("database: etcd-aws defrag. If that"), failing(scene()));
+        assertFails(scene(), "database: etcd-aws defrag. If that");
     }
 
     @Test
     void findsWhatIsWrongWithTheMachine() {
         denied = Optional.of("RecordLifecycleActionHeartbeat was denied");
-        assertEquals(List.of("permissions: allow it in the"), failing(scene()));
+        assertFails(scene(), "permissions: allow it in the");
         denied = Optional.empty();
         missingHooks = Map.of(Transition.TERMINATING, "etcd-aws-terminate");
-        assertEquals(List.of("group: if all nodes run"), failing(scene()));
+        assertFails(scene(), "group: if all nodes run");
         missingHooks = Map.of();
         clockOff = Duration.ofSeconds(-30);
-        assertEquals(List.of("clock: start a time service"), failing(scene()));
+        assertFails(scene(), "clock: start a time service");
         clockOff = Duration.ZERO;
         expiry = NOW.plus(Duration.ofDays(20));
-        assertEquals(List.of("certificates: follow the runbook \"Rotate"), failing(scene()));
+        assertFails(scene(), "certificates: follow the runbook \"Rotate");
         expiry = NOW.plus(Duration.ofDays(100));
         diskFree = 0.05;
-        assertEquals(List.of("disk: delete member.old-* in etcd's"), failing(scene()));
+        assertFails(scene(), "disk: delete member.old-* in etcd's");
         diskFree = 0.5;
         slowWrites = 0.02;
-        assertEquals(List.of("disk: see \"The disk is"), failing(scene()));
+        assertFails(scene(), "disk: see \"The disk is");
         slowWrites = -1;
-        assertEquals(List.of("disk: let this node read"), failing(scene()));
+        assertFails(scene(), "disk: let this node read");
     }
 
     @Test
@@ -152,32 +143,31 @@ class CheckupTest {
         connections = Map.of(
                 new MemberId(1), Set.of(new MemberId(2), new MemberId(3)),
                 new MemberId(2), Set.of(new MemberId(1)));
-        assertEquals(List.of("nodes: open port 2380 between"), failing(scene()));
+        assertFails(scene(), "nodes: open port 2380 between");
         assertEquals(
                 List.of("nodes: on that node, see:"),
                 failing(scene().peer("c", "not-serving")),
                 "it is only reported as down");
     }
 
-    @Test
-    void findsWhatStandsInTheWayOfAnUpgrade() {
-        EtcdVersion next = new EtcdVersion(3, 7);
-        Set<String> options = Set.of("data-dir");
-
-        assertEquals(1, obstacles(Upgrade.to(next, scene().observation(), options, false)));
-        Scene newest = scene().peer("a", "serving leader version 3.6.11")
-                .peer("b", "serving version 3.6.11")
-                .peer("c", "serving version 3.7.0");
-        assertEquals(0, obstacles(Upgrade.to(next, newest.observation(), options, false)));
-        assertEquals(
-                1, obstacles(Upgrade.to(next, newest.observation(), Set.of("experimental-watch-progress"), false)));
-        assertEquals(1, obstacles(Upgrade.to(next, newest.observation(), Set.of("enable-v2"), false)));
-        assertEquals(1, obstacles(Upgrade.to(next, newest.observation(), Set.of(), false)));
-        assertEquals(1, obstacles(Upgrade.to(next, newest.observation(), options, true)), "v2 keys");
-        assertEquals(1, obstacles(Upgrade.to(next, newest.observation(), Set.of("proxy-read-timeout"), false)));
-        assertEquals(
-                1, obstacles(Upgrade.to(new EtcdVersion(3, 6), newest.observation(), options, false)), "a downgrade");
-        assertEquals(1, obstacles(Upgrade.to(new EtcdVersion(3, 8), newest.observation(), options, false)));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3.6.11 | 3.7.0 | 3.7 | data-dir                    | false | 0
+            3.6.7  | 3.6.7 | 3.7 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.6 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.8 | data-dir                    | false | 1
+            3.6.11 | 3.7.0 | 3.7 | experimental-watch-progress | false | 1
+            3.6.11 | 3.7.0 | 3.7 | enable-v2                   | false | 1
+            3.6.11 | 3.7.0 | 3.7 | proxy-read-timeout          | false | 1
+            3.6.11 | 3.7.0 | 3.7 | ''                          | false | 1
+            3.6.11 | 3.7.0 | 3.7 | data-dir                    | true  | 1
+            """)
+    void findsWhatBlocksAnUpgrade(String one, String other, String to, String option, boolean v2Keys, int blockers) {
+        Scene scene =
+                Scene.running("a", "a leader version " + one, "b voter version " + one, "c voter version " + other);
+        Set<String> options = option.isEmpty() ? Set.of() : Set.of(option);
+        List<Check> checks = Upgrade.to(EtcdVersion.parse(to), scene.observation(), options, v2Keys);
+        assertEquals(blockers, checks.stream().filter(check -> !check.holds()).count());
     }
 
     @Test
@@ -194,21 +184,17 @@ class CheckupTest {
         return Upgrade.mayBeUnderWay(scene.observation());
     }
 
-    private static long obstacles(List<Check> checks) {
-        return checks.stream().filter(check -> !check.holds()).count();
-    }
-
     @Test
     void findsWhatIsWrongWithTheSnapshots() {
         lastDrill = NOW.minus(Duration.ofDays(15));
-        assertEquals(List.of("restore drill: etcd-aws snapshot verify"), failing(scene()));
+        assertFails(scene(), "restore drill: etcd-aws snapshot verify");
         lastDrill = NOW;
         failedDrill = Optional.of("etcd does not start");
-        assertEquals(List.of("restore drill: correct this, then run"), failing(scene()));
+        assertFails(scene(), "restore drill: correct this, then run");
         failedDrill = Optional.empty();
         newest = Optional.empty();
-        assertEquals(List.of("snapshots: etcd-aws snapshot save"), failing(scene()));
+        assertFails(scene(), "snapshots: etcd-aws snapshot save");
         problem = Optional.of("denied");
-        assertEquals(List.of("snapshots: correct this, then run"), failing(scene()));
+        assertFails(scene(), "snapshots: correct this, then run");
     }
 }

@@ -2,212 +2,99 @@ package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.ClusterFinder.Disagreeing;
-import io.etcdaws.membership.ClusterFinder.Found;
-import io.etcdaws.membership.ClusterFinder.Nothing;
-import io.etcdaws.membership.ClusterFinder.Quorate;
-import io.etcdaws.membership.ClusterFinder.Several;
-import io.etcdaws.membership.ClusterFinder.WithoutQuorum;
-import io.etcdaws.membership.PeerState.NotServing;
-import io.etcdaws.membership.PeerState.Rejected;
-import io.etcdaws.membership.PeerState.Silent;
+import io.etcdaws.membership.Found.Kind;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which member list is trusted. */
 class ClusterFinderTest {
     private final Scene scene = Scene.of("d").instances("a", "b", "c").members("a", "b", "c");
 
-    private Found found() {
-        return ClusterFinder.find(scene.observation());
+    private Found found(String peers) {
+        scene.list("none", "").list("a", "a").list("b", "b").list("ab", "a, b").list("abcd", "a, b, c, d unnamed");
+        return ClusterFinder.find(scene.peers(peers).observation());
     }
 
-    private static List<String> ids(Found found) {
-        return assertInstanceOf(Quorate.class, found).view().members().stream()
-                .map(member -> member.id().toDecimal())
-                .toList();
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nobody has data       | a not-serving, b silent, c rejected   | NOTHING                | []
+            a foreign cluster     | a no-quorum, f leader cluster c2 as 9 | NO_QUORUM              | [c1]
+            an own member outside | a serving, f leader as 9              | NO_RELIABLE_LIST       | [c1]
+            both have quorum      | a leader, b cluster c2                | SEVERAL_WITH_QUORUM    | [c1, c2]
+            one has quorum        | a leader, b cluster c2 no-quorum      | QUORUM                 | [c1]
+            neither has quorum    | a no-quorum, b holds-data cluster c2  | SEVERAL_WITHOUT_QUORUM | [c1, c2]
+            """)
+    void findsTheClustersOfTheGroup(String situation, String peers, Kind kind, String ids) {
+        assertEquals(kind, found(peers).kind(), situation);
+        assertEquals(ids, found(peers).ids().toString(), situation);
     }
 
-    @Test
-    void findsNothingIfNobodyServesOrHoldsData() {
-        scene.peer("a", "not-serving").peer("b", "silent").peer("c", "rejected");
-        assertInstanceOf(Nothing.class, found());
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            the leader                    | a list ab, b list ab, c leader
+            the leader of the later term  | a leader list ab term 2, c leader term 3
+            a majority without the leader | a silent, b serving, c serving
+            """)
+    void trustsTheListOf(String source, String peers) {
+        ClusterView view = found(peers).withQuorum().orElseThrow();
+        assertEquals(Stream.of("a", "b", "c").map(Lines::member).toList(), view.members(), source);
     }
 
-    @Test
-    void ignoresAnotherClusterOutsideTheGroup() {
-        scene.peer("a", "serving no-quorum").peer("10.9.9.9", "serving leader cluster beef as 9");
-        assertInstanceOf(WithoutQuorum.class, found());
-    }
-
-    @Test
-    void aMemberOutsideTheGroupSpeaksForTheGroupsCluster() {
-        scene.peer("a", "serving").peer("10.9.9.9", "serving leader as 9");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void theLeadersListWins() {
-        scene.list("stale", "a, b")
-                .peer("a", "serving list stale")
-                .peer("b", "serving list stale")
-                .peer("c", "serving leader");
-        assertEquals(List.of("1", "2", "3"), ids(found()));
-    }
-
-    @Test
-    void aDeposedLeaderHasTheLowerTerm() {
-        scene.list("old", "a, b").peer("a", "serving leader list old term 2").peer("c", "serving leader term 3");
-        assertEquals(List.of("1", "2", "3"), ids(found()));
-    }
-
-    @Test
-    void twoLeadersOfOneTermWithDifferentListsAreNotTrusted() {
-        scene.list("old", "a, b").peer("a", "serving leader list old term 3").peer("c", "serving leader term 3");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void aLeaderThatDoesNotListItselfIsNotTrusted() {
-        scene.list("none", "").peer("a", "serving leader as 1 list none");
-        assertInstanceOf(Disagreeing.class, found());
-        scene.list("others", "b").peer("a", "serving leader as 1 list others");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void aMajorityThatAgreesIsTrustedWithoutTheLeader() {
-        scene.peer("a", "silent").peer("b", "serving").peer("c", "serving");
-        assertEquals(List.of("1", "2", "3"), ids(found()));
-    }
-
-    @Test
-    void aMinorityIsNotTrusted() {
-        scene.peer("a", "silent").peer("b", "serving").peer("c", "silent");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void membersThatTellDifferentListsAreNoMajority() {
-        scene.list("other", "a, b, c, d unnamed").peer("b", "serving").peer("c", "serving list other");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void twoListsThatEachHaveTheirMajorityAreNotTrusted() {
-        scene.list("alone", "a")
-                .peer("a", "serving list alone")
-                .peer("b", "serving")
-                .peer("c", "serving");
-        assertInstanceOf(Disagreeing.class, found());
-    }
-
-    @Test
-    void oneMemberAtTwoAddressesIsCountedOnce() {
-        scene.peer("b", "serving").peer("10.0.7.2", "serving as 2");
-        assertInstanceOf(Disagreeing.class, found());
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            two leaders of one term that differ | a leader list ab term 3, c leader term 3
+            a leader that lists nobody          | a leader as 1 list none
+            a leader that does not list itself  | a leader as 1 list b
+            a minority                          | a silent, b serving, c silent
+            members that differ                 | b serving, c list abcd
+            two majorities                      | a list a, b serving, c serving
+            one member at two addresses         | b serving, 10.0.7.2 as 2
+            """)
+    void doesNotTrustTheListOf(String source, String peers) {
+        assertEquals(Kind.NO_RELIABLE_LIST, found(peers).kind(), source);
     }
 
     @Test
     void ignoresTheListsOfLearners() {
-        scene.members("a", "b learner", "c learner").peer("b", "serving").peer("c", "serving");
-        assertInstanceOf(Disagreeing.class, found());
+        scene.members("a", "b learner", "c learner");
+        assertEquals(Kind.NO_RELIABLE_LIST, found("b serving, c serving").kind());
     }
 
     @Test
     void listsAreComparedWhateverTheirOrder() {
         List<Member> one = List.of(Lines.member("a"), Lines.member("b"));
-        List<Member> other = List.of(Lines.member("b"), Lines.member("a"));
-        assertTrue(ClusterFinder.sameMembers(one, other));
+        assertTrue(ClusterFinder.sameMembers(one, List.of(one.get(1), one.get(0))));
         assertFalse(ClusterFinder.sameMembers(one, one.subList(0, 1)));
     }
 
     @Test
-    void twoClustersWithQuorumAreSeveral() {
-        scene.peer("a", "serving leader").peer("b", "serving cluster c2");
-        Several several = assertInstanceOf(Several.class, found());
-        assertTrue(several.serving());
-        assertEquals("[c1, c2]", several.ids().toString());
-    }
-
-    @Test
-    void aClusterWithQuorumCountsBesideOneWithout() {
-        scene.peer("a", "serving leader").peer("b", "serving cluster c2 no-quorum");
-        assertInstanceOf(Quorate.class, found());
-    }
-
-    @Test
-    void twoClustersWithoutQuorumAreSeveralToo() {
-        scene.peer("a", "serving no-quorum").peer("b", "holds-data cluster c2");
-        assertFalse(assertInstanceOf(Several.class, found()).serving());
-    }
-
-    @Test
     void withoutQuorumTheListOfTheMemberThatKnowsMostCounts() {
-        scene.list("old", "a")
-                .peer("a", "serving no-quorum list old term 2 index 90")
-                .peer("b", "serving no-quorum term 3 index 10");
-        WithoutQuorum without = assertInstanceOf(WithoutQuorum.class, found());
-        assertEquals(3, without.view().members().size());
-        assertFalse(without.view().healthy(without.view().members().get(0)));
+        Found found = found("a no-quorum list a term 2 index 90, b no-quorum term 3 index 10");
+        ClusterView view = found.withoutQuorum().orElseThrow();
+        assertEquals(3, view.members().size());
+        assertFalse(view.healthy(view.members().get(0)));
     }
 
-    @Test
-    void anotherMemberAtAMembersAddressIsNotThatMember() {
-        scene.peer("a", "serving leader").peer("c", "serving as 9");
-        assertInstanceOf(NotServing.class, stateOf("3"));
-    }
-
-    @Test
-    void aMemberWithTwoUrlsServesIfItServesAtOne() {
-        scene.members("a", "3 i-0000000c 10.0.0.3,10.0.7.3")
-                .peer("a", "serving leader")
-                .peer("c", "not-serving")
-                .peer("10.0.7.3", "serving");
-        assertInstanceOf(PeerState.Serving.class, stateOf("3"));
-    }
-
-    @Test
-    void aMemberIsAbsentOnlyIfAllItsUrlsRefuse() {
-        scene.members("a", "3 i-0000000c 10.0.0.3,10.0.7.3")
-                .peer("a", "serving leader")
-                .peer("c", "not-serving")
-                .peer("10.0.7.3", "rejected");
-        assertInstanceOf(Rejected.class, stateOf("3"));
-    }
-
-    @Test
-    void aRejectionOutweighsSilenceAtAnotherUrl() {
-        scene.members("a", "3 i-0000000c 10.0.0.3,10.0.7.3")
-                .peer("a", "serving leader")
-                .peer("c", "silent")
-                .peer("10.0.7.3", "rejected");
-        assertInstanceOf(Rejected.class, stateOf("3"));
-        assertFalse(Removal.dark(member("3"), view()));
-    }
-
-    @Test
-    void aMemberThatNobodyAskedIsNotDark() {
-        scene.peer("a", "serving leader").peer("b", "serving");
-        assertInstanceOf(Silent.class, stateOf("3"));
-        assertFalse(Removal.dark(member("3"), view()));
-    }
-
-    private ClusterView view() {
-        return assertInstanceOf(Quorate.class, found()).view();
-    }
-
-    private Member member(String id) {
-        return view().members().stream()
-                .filter(member -> member.id().toDecimal().equals(id))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private PeerState stateOf(String id) {
-        return view().stateOf(member(id));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Another member answers at its address.
+            c   | c serving as 9            | NotServing | true
+            # It was not probed.
+            c   | b serving                 | Silent     | false
+            c,f | c not-serving, f serving  | Serving    | false
+            c,f | c not-serving, f rejected | Rejected   | false
+            c,f | c silent, f rejected      | Rejected   | false
+            """)
+    void aMemberIsDarkOnlyIfItIsAbsentAtAllItsUrls(String urls, String peers, String state, boolean dark) {
+        scene.members("a", "b", "3 i-0000000c " + urls);
+        ClusterView view = scene.peers("a leader, " + peers).view();
+        Member member = view.members().get(2);
+        assertEquals(state, view.stateOf(member).getClass().getSimpleName());
+        assertEquals(dark, Removal.dark(member, view));
     }
 }

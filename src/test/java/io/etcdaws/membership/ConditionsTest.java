@@ -1,7 +1,6 @@
 package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Condition.Kind;
@@ -22,28 +21,24 @@ class ConditionsTest {
     private static final String D = "d voter, InService running zone=a";
 
     private static Scene scene(String... nodes) {
-        return Scene.of("a").settled().mark("c1").nodes(nodes);
+        return Scene.running("a", nodes);
     }
 
     private static List<Condition> conditions(Scene scene) {
         return Conditions.of(scene.observation(), scene.policy());
     }
 
+    private static Optional<Condition> find(Kind kind, Scene scene) {
+        return conditions(scene).stream().filter(it -> it.kind() == kind).findFirst();
+    }
+
     private static void has(Kind kind, String message, String wayOut, Scene scene) {
-        Optional<Condition> found = conditions(scene).stream()
-                .filter(condition -> condition.kind() == kind)
-                .findFirst();
-        assertTrue(
-                found.filter(condition -> condition.message().contains(message)
-                                && condition.wayOut().contains(wayOut))
-                        .isPresent(),
-                conditions(scene).toString());
+        Condition found = find(kind, scene).orElseThrow(() -> new AssertionError(conditions(scene)));
+        assertTrue(found.message().contains(message) && found.wayOut().contains(wayOut), found::toString);
     }
 
     private static void hasNot(Kind kind, Scene scene) {
-        assertFalse(
-                conditions(scene).stream().anyMatch(condition -> condition.kind() == kind),
-                conditions(scene).toString());
+        assertEquals(Optional.empty(), find(kind, scene));
     }
 
     @Test
@@ -81,21 +76,16 @@ class ConditionsTest {
 
     @Test
     void aMemberOfAnotherNameOutsideTheGroupIsReportedByItsInstance() {
-        has(
-                Kind.OUTSIDE_GROUP,
-                "its instance i-0000000c is not in group",
-                "etcdctl member remove 3",
-                scene(A, B).member("3 etcd3 10.0.0.3").peer("c", "serving").sighting("c", "c running outside 1h 9"));
+        Scene scene =
+                scene(A, B).member("3 etcd3 10.0.0.3").peer("c", "serving").sighting("c", "c running outside 1h 9");
+        has(Kind.OUTSIDE_GROUP, "its instance i-0000000c is not in group", "etcdctl member remove 3", scene);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"serving leader cluster c2", "serving no-quorum cluster c2", "holds-data cluster c2"})
     void moreThanOneClusterInTheGroupIsReported(String seen) {
-        has(
-                Kind.SEVERAL_CLUSTERS,
-                "c1, c2",
-                "stop etcd on the members of the others",
-                scene(A, B, C).peer("c", seen));
+        Scene scene = scene(A, B, C).peer("c", seen);
+        has(Kind.SEVERAL_CLUSTERS, "c1, c2", "stop etcd on the members of the others", scene);
     }
 
     @Test
@@ -151,11 +141,8 @@ class ConditionsTest {
 
     @Test
     void anEtcdThatHangsOnThisNodeIsReported() {
-        has(
-                Kind.ETCD_HANGS,
-                "does not answer",
-                "systemctl restart etcd",
-                scene(A, B, C).peer("a", "silent"));
+        Scene scene = scene(A, B, C).peer("a", "silent");
+        has(Kind.ETCD_HANGS, "does not answer", "systemctl restart etcd", scene);
     }
 
     @Test
@@ -177,11 +164,8 @@ class ConditionsTest {
 
     @Test
     void aMarkOfAnotherClusterIsReported() {
-        has(
-                Kind.MARK_DIFFERS,
-                "cluster c2, but cluster c1 serves",
-                "c1 replaces c2",
-                scene(A, B, C).mark("c2"));
+        Scene scene = scene(A, B, C).mark("c2");
+        has(Kind.MARK_DIFFERS, "cluster c2, but cluster c1 serves", "c1 replaces c2", scene);
         hasNot(
                 Kind.MARK_DIFFERS,
                 scene("a voter silent", "b voter silent", "c voter silent").mark("c2"));
@@ -189,11 +173,8 @@ class ConditionsTest {
 
     @Test
     void aRefusedMarkIsReported() {
-        has(
-                Kind.MARK_REFUSED,
-                "group etcd",
-                "autoscaling:CreateOrUpdateTags",
-                scene(A, B, C).markRefused());
+        Scene scene = scene(A, B, C).markRefused();
+        has(Kind.MARK_REFUSED, "group etcd", "autoscaling:CreateOrUpdateTags", scene);
     }
 
     @Test
@@ -212,8 +193,7 @@ class ConditionsTest {
         Scene scene = scene(A, D, "e voter version 3.1.0, outside")
                 .member("3 zebra 10.0.0.3")
                 .member("2 ape 10.0.0.2")
-                .peer("b", "serving")
-                .peer("c", "serving")
+                .peers("b serving, c serving")
                 .sighting("b", "- not-found outside 1h 9")
                 .sighting("c", "- not-found outside 1h 9")
                 .mark("c9")

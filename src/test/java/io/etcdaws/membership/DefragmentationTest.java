@@ -15,7 +15,7 @@ class DefragmentationTest {
     private static final String LARGE = "database 300/100 version 3.6.7";
 
     static Scene scene(String leader, String second, String third) {
-        return Scene.of("a").settled().mark("c1").nodes("a leader " + leader, "b voter " + second, "c voter " + third);
+        return Scene.running("a", "a leader " + leader, "b voter " + second, "c voter " + third);
     }
 
     private static String next(Scene scene, long quota) {

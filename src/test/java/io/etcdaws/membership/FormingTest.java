@@ -20,12 +20,11 @@ class FormingTest {
     })
     void aGroupIsStableFromTheFirstScanToTheLastAndNotUntilNow(
             Duration spanned, Duration lastScanAgo, int scans, String kind) {
-        assertDecides(
-                kind,
-                Scene.of("a")
-                        .nodes("a not-serving")
-                        .stableFor(spanned)
-                        .scans(scans)
-                        .lastScan(lastScanAgo));
+        Scene scene = Scene.of("a")
+                .nodes("a not-serving")
+                .stableFor(spanned)
+                .scans(scans)
+                .lastScan(lastScanAgo);
+        assertDecides(kind, scene);
     }
 }

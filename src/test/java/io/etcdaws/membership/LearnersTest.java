@@ -2,9 +2,7 @@ package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.ClusterFinder.Quorate;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,15 +13,13 @@ class LearnersTest {
     private final Scene scene =
             Scene.of("a").settled().nodes("a leader index 50000", "b voter index 50000", "c learner index 50000");
 
-    private String verdict() {
-        Observation observation = scene.observation();
-        if (!(ClusterFinder.find(observation) instanceof Quorate quorate)) {
-            throw new AssertionError("no quorum");
+    private static String verdict(Scene scene) {
+        Learners learners = new Learners(scene.view(), scene.observation(), Duration.ofMinutes(5));
+        boolean stuck = !learners.stuck().isEmpty();
+        if (learners.ready().isEmpty()) {
+            return stuck ? "stuck" : "waits";
         }
-        Learners learners = new Learners(quorate.view(), observation, Duration.ofMinutes(5));
-        List<Member> ready = learners.ready();
-        String stuck = learners.stuck().isEmpty() ? "waits" : "stuck";
-        return ready.isEmpty() ? stuck : learners.stuck().isEmpty() ? "ready" : "ready and stuck";
+        return stuck ? "ready and stuck" : "ready";
     }
 
     @ParameterizedTest
@@ -45,53 +41,42 @@ class LearnersTest {
         "holds-data, waits"
     })
     void aLearnerHasCaughtUpIfItIsCloseToTheLeader(String seen, String verdict) {
-        scene.peer("c", seen);
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene.peer("c", seen)));
     }
 
     @Test
     void noLearnerHasCaughtUpIfTheLeadersIndexIsUnknown() {
-        scene.peer("a", "serving leader index 0");
-        assertEquals("waits", verdict());
-        scene.peer("a", "serving index 50000");
-        assertEquals("waits", verdict());
+        assertEquals("waits", verdict(scene.peer("a", "serving leader index 0")));
+        assertEquals("waits", verdict(scene.peer("a", "serving index 50000")));
     }
 
     @Test
     void aLearnerThatHasNotStartedHasNotCaughtUp() {
-        scene.members("a", "b", "c unnamed learner");
-        assertEquals("waits", verdict());
+        assertEquals("waits", verdict(scene.members("a", "b", "c unnamed learner")));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"Terminating:Wait", "Terminating", "Detaching", "Warmed:Running"})
     void aLearnerOfAnInstanceThatTheGroupDoesNotExpectIsNotReady(String lifecycle) {
-        Scene other = Scene.of("a").settled().nodes("a leader", "c learner, " + lifecycle);
-        Observation observation = other.observation();
-        ClusterView view = ((Quorate) ClusterFinder.find(observation)).view();
-        assertEquals(List.of(), new Learners(view, observation, Duration.ofMinutes(5)).ready());
+        assertEquals("waits", verdict(Scene.running("a", "a leader", "c learner, " + lifecycle)));
     }
 
     @ParameterizedTest
     @CsvSource({"4m, waits", "5m, stuck", "1h, stuck"})
     void aLearnerIsStuckAfterItsTimeWithoutProgress(String idle, String verdict) {
-        scene.peer("c", "serving index 100").learnerIdle("c", idle);
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene.peer("c", "serving index 100").learnerIdle("c", idle)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"forming cluster c1", "holds-data"})
     void aLearnerMayReceiveALargeSnapshotForLong(String seen) {
-        scene.peer("c", seen).learnerIdle("c", "49m");
-        assertEquals("waits", verdict());
-        scene.learnerIdle("c", "50m");
-        assertEquals("stuck", verdict());
+        assertEquals("waits", verdict(scene.peer("c", seen).learnerIdle("c", "49m")));
+        assertEquals("stuck", verdict(scene.learnerIdle("c", "50m")));
     }
 
     @Test
     void aLearnerThatHasCaughtUpIsNeverStuck() {
-        scene.learnerIdle("c", "1h");
-        assertEquals("ready", verdict());
+        assertEquals("ready", verdict(scene.learnerIdle("c", "1h")));
     }
 
     @ParameterizedTest
@@ -106,15 +91,14 @@ class LearnersTest {
                 .peer("c", "not-serving")
                 .sighting("c", sighting)
                 .learnerIdle("c", "1h");
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene));
     }
 
     @Test
     void aLearnerWithAStrangeNameWhoseInstanceNobodyLookedUpIsLeftAlone() {
         scene.members("a", "b", "3 etcd3 10.9.9.9 learner")
-                .peer("c", "not-serving")
-                .peer("10.9.9.9", "not-serving")
+                .peers("c not-serving, 10.9.9.9 not-serving")
                 .learnerIdle("c", "1h");
-        assertEquals("waits", verdict());
+        assertEquals("waits", verdict(scene));
     }
 }

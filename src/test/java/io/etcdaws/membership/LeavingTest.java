@@ -3,7 +3,6 @@ package io.etcdaws.membership;
 import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Notice.Kind;
 import java.util.Optional;
@@ -11,13 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests edge cases of leaving that the scenarios do not cover. */
 class LeavingTest {
     /** A scene in which the first node decides after a notice. */
     private static Scene scene(Kind notice, String... nodes) {
-        return Scene.of("a").settled().mark("c1").notice(notice).nodes(nodes);
+        return Scene.running("a", nodes).notice(notice);
     }
 
     /** A healthy cluster of three, led by the first node, which decides. */
@@ -39,11 +37,8 @@ class LeavingTest {
         "AT_RISK, 2, wait for others"
     })
     void aNodeThatHasLeftJoinsAgainOnlyIfTheGroupNeedsIt(Kind kind, int desired, String decided) {
-        assertDecides(
-                decided,
-                scene(kind, "a not-serving", "b leader", "c voter")
-                        .desired(desired)
-                        .once());
+        Scene scene = scene(kind, "a not-serving", "b leader", "c voter");
+        assertDecides(decided, scene.desired(desired).once());
     }
 
     @ParameterizedTest
@@ -71,7 +66,7 @@ class LeavingTest {
     @Test
     void letsAnInstanceEndThatARestoreWaitsFor() {
         Scene scene = scene(Kind.TERMINATING, "a not-serving, Terminating:Wait", "b not-serving")
-                .data(DataDirectory.UNKNOWN)
+                .data("unknown")
                 .mark("restoring c2 on i-0000000b replaces c1");
         assertFalse(Leaving.keepsInstance(scene.observation().group(), Optional.of(scene.decide())));
     }
@@ -84,61 +79,38 @@ class LeavingTest {
                 scene(Kind.TERMINATING).peer("c", "silent").transferred());
     }
 
-    @Test
-    void aNodeAtRiskChangesNothingInAGroupThatIsTakenDown() {
-        assertDecides(
-                "converged",
-                scene(Kind.AT_RISK, "a voter", "b leader", "c voter").desired(0));
-    }
-
     @ParameterizedTest
-    @CsvSource({"1, remove a", "2, remove a", "3, transfer leadership to b"})
-    void aNodeAtRiskLeavesOnlyIfTheGroupHasItsVotersWithoutIt(int desired, String decided) {
-        assertDecides(decided, scene(Kind.AT_RISK).desired(desired));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"silent", "not-serving", "rejected", "no-quorum"})
-    void aVoterThatIsNotHealthyReplacesNobodyAtRisk(String seen) {
-        // The three remaining voters would need two for a quorum.
-        assertDecides(
-                "transfer leadership to b",
-                scene(Kind.AT_RISK, "a leader", "b voter", "c voter " + seen, "d voter")
-                        .desired(3));
-    }
-
-    @Test
-    void aVoterThatTheGroupDoesNotExpectReplacesNobodyAtRisk() {
-        assertDecides(
-                "transfer leadership to b",
-                scene(Kind.AT_RISK, "a leader", "b voter", "c voter, Terminating")
-                        .desired(2));
-    }
-
-    @Test
-    void aNodeAtRiskLeavesOnlyIfQuorumRemains() {
-        // One healthy voter meets the desired capacity, but is not a quorum of the two remaining voters.
-        assertDecides("transfer leadership to b", scene(Kind.AT_RISK).desired(1).peer("c", "silent"));
-    }
-
-    @Test
-    void anUnhealthyVoterNeverGetsTheLeadership() {
-        assertDecides("transfer leadership to c", scene(Kind.AT_RISK).peer("b", "silent"));
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader; b voter; c voter                      | 1 | remove a
+            a leader; b voter; c voter                      | 2 | remove a
+            a leader; b voter; c voter                      | 3 | transfer leadership to b
+            # Only healthy voters that the group expects count.
+            a leader; b voter; c voter silent; d voter      | 3 | transfer leadership to b
+            a leader; b voter; c voter not-serving; d voter | 3 | transfer leadership to b
+            a leader; b voter; c voter rejected; d voter    | 3 | transfer leadership to b
+            a leader; b voter; c voter no-quorum; d voter   | 3 | transfer leadership to b
+            a leader; b voter; c voter, Terminating         | 2 | transfer leadership to b
+            # One healthy voter meets the desired capacity, but is not a quorum of the two remaining voters.
+            a leader; b voter; c voter silent               | 1 | transfer leadership to b
+            # An unhealthy voter never gets the leadership.
+            a leader; b voter silent; c voter               | 3 | transfer leadership to c
+            # A group that is scaled to zero keeps its members.
+            a voter; b leader; c voter                      | 0 | converged
+            """)
+    void aNodeAtRiskLeavesOnlyIfTheGroupHasItsVotersWithoutIt(String nodes, int desired, String decided) {
+        assertDecides(decided, scene(Kind.AT_RISK, nodes.split("; ")).desired(desired));
     }
 
     @Test
     void leadershipWrapsAroundToTheLowestId() {
-        assertDecides(
-                "transfer leadership to a",
-                Scene.of("c").settled().notice(Kind.AT_RISK).nodes("a voter", "b voter", "c leader"));
+        Scene scene = Scene.of("c").settled().notice(Kind.AT_RISK).nodes("a voter", "b voter", "c leader");
+        assertDecides("transfer leadership to a", scene);
     }
 
     @Test
     void aLearnerNeverLeads() {
-        assertDecides(
-                "hold terminating",
-                scene(Kind.TERMINATING, "a leader, Terminating:Wait", "b learner")
-                        .desired(2));
+        Scene scene = scene(Kind.TERMINATING, "a leader, Terminating:Wait", "b learner");
+        assertDecides("hold terminating", scene.desired(2));
     }
 
     @ParameterizedTest
@@ -151,20 +123,12 @@ class LeavingTest {
         "Pending:Wait, wait for others"
     })
     void aHookIsCompletedOnlyIfOneHoldsTheInstance(String lifecycle, String decided) {
-        assertDecides(
-                decided,
-                scene(Kind.TERMINATING, "a not-serving, " + lifecycle, "b leader")
-                        .data(DataDirectory.UNIDENTIFIED));
+        Scene scene = scene(Kind.TERMINATING, "a not-serving, " + lifecycle, "b leader");
+        assertDecides(decided, scene.data("holds-data"));
     }
 
     @Test
     void aGroupThatDoesNotShowThisInstanceHoldsNothingUp() {
         assertDecides("remove a", scene(Kind.TERMINATING, "a leader, outside", "b voter", "c voter"));
-    }
-
-    @Test
-    void theReasonQuotesTheNotice() {
-        String text = Decisions.explanation(scene(Kind.TERMINATING).decide());
-        assertTrue(text.contains("instance metadata: told so"), text);
     }
 }

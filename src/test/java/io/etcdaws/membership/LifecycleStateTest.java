@@ -1,66 +1,35 @@
 package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcdaws.membership.LifecycleState.Standing;
-import java.util.Locale;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every state of the Auto Scaling API counts as expected, leaving or not there yet. */
+/** Every state of the Auto Scaling API counts as expected, leaving or in the warm pool. */
 class LifecycleStateTest {
     @ParameterizedTest
-    @CsvSource({
-        "Pending, EXPECTED",
-        "Pending:Wait, EXPECTED",
-        "Pending:Proceed, EXPECTED",
-        "Quarantined, EXPECTED",
-        "InService, EXPECTED",
-        "EnteringStandby, EXPECTED",
-        "Standby, EXPECTED",
-        "ReplacingRootVolume, EXPECTED",
-        "ReplacingRootVolume:Wait, EXPECTED",
-        "ReplacingRootVolume:Proceed, EXPECTED",
-        "RootVolumeReplaced, EXPECTED",
-        "Terminating, LEAVING",
-        "Terminating:Wait, LEAVING",
-        "Terminating:Proceed, LEAVING",
-        "Terminating:Retained, LEAVING",
-        "Terminated, LEAVING",
-        "Detaching, LEAVING",
-        "Detached, LEAVING",
-        "Warmed:Pending, NOT_YET",
-        "Warmed:Pending:Wait, NOT_YET",
-        "Warmed:Pending:Proceed, NOT_YET",
-        "Warmed:Pending:Retained, NOT_YET",
-        "Warmed:Terminating, NOT_YET",
-        "Warmed:Terminating:Wait, NOT_YET",
-        "Warmed:Terminating:Proceed, NOT_YET",
-        "Warmed:Terminating:Retained, NOT_YET",
-        "Warmed:Terminated, NOT_YET",
-        "Warmed:Stopped, NOT_YET",
-        "Warmed:Running, NOT_YET",
-        "Warmed:Hibernated, NOT_YET",
-        "SomethingOfTheFuture, EXPECTED"
-    })
-    void classifiesEveryState(String state, Standing standing) {
-        assertEquals(standing, new LifecycleState(state).standing());
+    @CsvSource(delimiter = '|', textBlock = """
+            EXPECTED  | Pending Pending:Wait Pending:Proceed
+            EXPECTED  | InService Quarantined EnteringStandby Standby
+            EXPECTED  | ReplacingRootVolume ReplacingRootVolume:Wait ReplacingRootVolume:Proceed RootVolumeReplaced
+            EXPECTED  | SomethingOfTheFuture
+            LEAVING   | Terminating Terminating:Wait Terminating:Proceed Terminating:Retained Terminated
+            LEAVING   | Detaching Detached
+            WARM_POOL | Warmed:Pending Warmed:Pending:Wait Warmed:Pending:Proceed Warmed:Pending:Retained
+            WARM_POOL | Warmed:Terminating Warmed:Terminating:Wait Warmed:Terminating:Proceed
+            WARM_POOL | Warmed:Terminating:Retained Warmed:Terminated
+            WARM_POOL | Warmed:Stopped Warmed:Running Warmed:Hibernated
+            """)
+    void classifiesEveryState(Standing standing, String states) {
+        for (String state : states.split(" ", -1)) {
+            assertEquals(standing, new LifecycleState(state).standing(), state);
+        }
     }
 
     @ParameterizedTest
-    @EnumSource(
-            value = InstanceState.class,
-            names = {"SHUTTING_DOWN", "TERMINATED"})
-    void aTerminatedInstanceIsNeverExpected(InstanceState state) {
-        String name = state.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        assertFalse(Lines.instance("i-0000000a 10.0.0.1 InService " + name).expected());
-    }
-
-    @Test
-    void aStoppedInstanceIsStillExpected() {
-        assertEquals(true, Lines.instance("a InService stopped").expected());
+    @CsvSource({"stopped, true", "shutting-down, false", "terminated, false"})
+    void anInstanceIsExpectedUntilItIsTerminated(String state, boolean expected) {
+        assertEquals(expected, Lines.instance("a InService " + state).expected());
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.Continuity.Overdue;
+import io.etcdaws.membership.DataDirectory.Content;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
@@ -138,10 +139,11 @@ final class Lines {
                 words(line, 1, 6, "<empty, unknown, holds-data or member ID of CLUSTER> [written-on INSTANCE]");
         DataDirectory data = switch (words.get(0)) {
             case "holds-data" -> DataDirectory.UNIDENTIFIED;
+            case "without-log" -> new DataDirectory(Content.WITHOUT_LOG, Optional.empty(), Optional.empty());
             case "empty" -> DataDirectory.EMPTY;
             case "unknown" -> DataDirectory.UNKNOWN;
             case "member" -> DataDirectory.of(MemberId.parseDecimal(words.get(1)), ClusterId.parseHex(words.get(3)));
-            default -> throw new IllegalArgumentException("is none of holds-data, empty, unknown, member");
+            default -> throw new IllegalArgumentException("is none of holds-data, empty, unknown, member, without-log");
         };
         int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));

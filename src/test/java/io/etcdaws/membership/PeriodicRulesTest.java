@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeriodicRulesTest {
     /** A scene in which the first node decides. */
     private static Scene scene(String... nodes) {
-        return Scene.of("a").settled().mark("c1").nodes(nodes);
+        return Scene.running("a", nodes);
     }
 
     private static void decides(String expected, Scene scene) {
@@ -22,9 +22,8 @@ class PeriodicRulesTest {
 
     @Test
     void completesItsLaunchBeforeRemovingDeadMembers() {
-        decides(
-                "complete-launch: complete launching",
-                scene("a leader, Pending:Wait", "b voter", "c voter silent, terminated outside 0s 1"));
+        Scene scene = scene("a leader, Pending:Wait", "b voter", "c voter silent, terminated outside 0s 1");
+        decides("complete-launch: complete launching", scene);
     }
 
     @ParameterizedTest
@@ -34,15 +33,9 @@ class PeriodicRulesTest {
         "index 10, serving, remove-stuck-learner: remove d",
     })
     void removesDeadMembersThenPromotesThenRemovesStuckLearners(String learner, String fifth, String decided) {
-        decides(
-                decided,
-                scene(
-                                "a leader index 9000",
-                                "b voter",
-                                "c voter",
-                                "d learner " + learner,
-                                "e voter " + fifth + ", terminated outside 0s 1")
-                        .learnerIdle("d", "1h"));
+        Scene scene = scene("a leader index 9000", "b voter", "c voter", "d learner " + learner)
+                .nodes("e voter " + fifth + ", terminated outside 0s 1");
+        decides(decided, scene.learnerIdle("d", "1h"));
     }
 
     /** Member 3 is listed at an address that its instance no longer has. */
@@ -82,29 +75,22 @@ class PeriodicRulesTest {
 
     @Test
     void doesNotRewriteTheMarkOfTheSameClusterWhenForced() {
-        decides(
-                "no-change-needed: converged",
-                scene("a leader", "b voter", "c voter").givenUp("c1"));
+        Scene scene = scene("a leader", "b voter", "c voter");
+        decides("no-change-needed: converged", scene.givenUp("c1"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"not-serving", "silent", "no-quorum"})
     void anUnhealthyNodeChangesNoMembers(String own) {
-        decides(
-                "continue-as-member: write new",
-                scene("a voter " + own, "b leader", "c voter, outside", "d voter silent, terminated outside 0s 1"));
+        Scene scene =
+                scene("a voter " + own, "b leader", "c voter, outside", "d voter silent, terminated outside 0s 1");
+        decides("continue-as-member: write new", scene);
     }
 
     @Test
     void aStuckLearnerIsNotRemovedByItsOwnNode() {
-        decides(
-                "wait-for-others: wait for others",
-                Scene.of("c")
-                        .settled()
-                        .mark("c1")
-                        .nodes("a leader index 9000", "b voter", "c learner index 10")
-                        .learnerIdle("c", "1h")
-                        .overdue("remove c for 1h"));
+        Scene scene = Scene.running("c", "a leader index 9000", "b voter", "c learner index 10");
+        decides("wait-for-others: wait for others", scene.learnerIdle("c", "1h").overdue("remove c for 1h"));
     }
 
     @Test
@@ -116,8 +102,8 @@ class PeriodicRulesTest {
 
     @Test
     void waitsIfRemovingADeadMemberWouldCostQuorum() {
-        decides(
-                "wait-for-others: wait for others",
-                scene("a leader", "b voter silent, not-found outside 1s 1", "c voter silent, terminated outside 1s 1"));
+        Scene scene =
+                scene("a leader", "b voter silent, not-found outside 1s 1", "c voter silent, terminated outside 1s 1");
+        decides("wait-for-others: wait for others", scene);
     }
 }

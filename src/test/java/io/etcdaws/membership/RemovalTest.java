@@ -2,7 +2,6 @@ package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.ClusterFinder.Quorate;
 import io.etcdaws.membership.Removal.NotYet;
 import io.etcdaws.membership.Removal.Removable;
 import java.time.Instant;
@@ -16,13 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RemovalTest {
     private final Scene scene = Scene.of("d").nodes("a leader", "b voter", "c voter silent, outside", "d unasked");
 
-    private String verdict() {
-        Observation observation = scene.observation();
-        if (!(ClusterFinder.find(observation) instanceof Quorate quorate)) {
-            throw new AssertionError("no quorum");
-        }
-        ClusterView view = quorate.view();
-        Removal.Verdict verdict = Removal.judge(view.members().get(2), view, observation, scene.policy());
+    private static String verdict(Scene scene) {
+        ClusterView view = scene.view();
+        Removal.Verdict verdict = Removal.judge(view.members().get(2), view, scene.observation(), scene.policy());
         if (verdict instanceof NotYet notYet) {
             return notYet.timePasses() ? "wait for time" : "wait for others";
         }
@@ -49,8 +44,7 @@ class RemovalTest {
         "c pending in-group 24h 999, stays"
     })
     void theInstanceStateDecides(String sighting, String verdict) {
-        scene.sighting("c", sighting);
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene.sighting("c", sighting)));
     }
 
     @ParameterizedTest
@@ -61,24 +55,17 @@ class RemovalTest {
         "c pending outside 1h 1, wait for time"
     })
     void aRunningMachineOutsideTheGroupMustRefuseConnections(String sighting, String verdict) {
-        scene.peer("c", "not-serving").sighting("c", sighting);
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene.peer("c", "not-serving").sighting("c", sighting)));
     }
 
     @ParameterizedTest
     @CsvSource({"0, 8, wait for time", "0, 9, wait for time", "0, 10, remove", "1, 10, wait for time"})
     void anInstanceIsUnknownFromTheFirstReadToTheLastAndNotUntilNow(int first, int last, String verdict) {
         Instant start = scene.observation().now().minusSeconds(10);
-        scene.sighting(
-                "c",
-                new Sighting(
-                        Optional.of(Lines.instanceId("c")),
-                        InstanceState.NOT_FOUND,
-                        false,
-                        start.plusSeconds(first),
-                        start.plusSeconds(last),
-                        2));
-        assertEquals(verdict, verdict());
+        Optional<InstanceId> id = Optional.of(Lines.instanceId("c"));
+        Sighting unknown =
+                new Sighting(id, InstanceState.NOT_FOUND, false, start.plusSeconds(first), start.plusSeconds(last), 2);
+        assertEquals(verdict, verdict(scene.sighting("c", unknown)));
     }
 
     @ParameterizedTest
@@ -95,20 +82,22 @@ class RemovalTest {
         "serving as 9, remove"
     })
     void aMemberWhoseEtcdMayRunStaysThoughItsInstanceIsSaidToBeTerminated(String state, String verdict) {
-        scene.sighting("c", "c terminated outside 1h 99").peer("c", state);
-        assertEquals(verdict, verdict());
+        assertEquals(
+                verdict,
+                verdict(scene.sighting("c", "c terminated outside 1h 99").peer("c", state)));
     }
 
     @Test
     void aMemberWhoseInstanceNobodyLookedUpStays() {
-        assertEquals("stays", verdict());
+        assertEquals("stays", verdict(scene));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"silent", "rejected", "not-serving", "serving no-quorum"})
     void theHealthyVotersThatAreLeftMustBeAQuorum(String other) {
-        scene.sighting("c", "c terminated outside 1h 99").peer("b", other);
-        assertEquals("wait for others", verdict());
+        assertEquals(
+                "wait for others",
+                verdict(scene.sighting("c", "c terminated outside 1h 99").peer("b", other)));
     }
 
     @ParameterizedTest
@@ -122,28 +111,26 @@ class RemovalTest {
         "c running in-group 24h 999, stays"
     })
     void anUnstartedMemberWithoutAnInstanceGetsMoreTime(String sighting, String verdict) {
-        scene.members("a", "b", "c unnamed").sighting("c", sighting);
-        assertEquals(verdict, verdict());
+        assertEquals(verdict, verdict(scene.members("a", "b", "c unnamed").sighting("c", sighting)));
     }
 
     @Test
     void aForeignMemberStays() {
         scene.members("a", "b", "3 onprem-1 10.0.0.3").sighting("c", "- not-found outside 24h 999");
-        assertEquals("stays", verdict());
+        assertEquals("stays", verdict(scene));
     }
 
     @Test
     void aMemberNamedOtherwiseWhoseAddressLedToAnInstanceIsNotForeign() {
         scene.members("a", "b", "3 etcd2 10.0.0.3").sighting("c", "c terminated outside 1m 2");
-        assertEquals("remove", verdict());
+        assertEquals("remove", verdict(scene));
     }
 
     @Test
     void aDeadLearnerCostsNoQuorum() {
         scene.members("a", "b", "c learner").sighting("c", "c terminated outside 1m 2");
-        assertEquals("remove", verdict());
-        scene.peer("b", "silent");
-        assertEquals("wait for others", verdict());
+        assertEquals("remove", verdict(scene));
+        assertEquals("wait for others", verdict(scene.peer("b", "silent")));
     }
 
     @ParameterizedTest

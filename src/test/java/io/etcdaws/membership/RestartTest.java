@@ -4,7 +4,6 @@ import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ class RestartTest {
     void knowsWhichDataAreInUse(String here, long member, boolean inUse) {
         Observation seen = Scene.of("a")
                 .nodes("a voter " + here, "b leader")
-                .data(DataDirectory.of(new MemberId(member), new ClusterId(0xc1)))
+                .data("member " + member + " of c1")
                 .observation();
         assertEquals(inUse, Restart.isInUse(seen));
     }
@@ -28,7 +27,7 @@ class RestartTest {
         Scene scene = Scene.of("a")
                 .nodes("a not-serving, Terminating:Wait")
                 .desired(1)
-                .data(new DataDirectory(DataDirectory.Content.WITHOUT_LOG, Optional.empty(), Optional.empty()));
+                .data("without-log");
 
         assertDecides("refuse", scene);
         assertDecides("hold terminating", scene.periodic().notice(Notice.Kind.TERMINATING));
@@ -38,16 +37,13 @@ class RestartTest {
     void ownDataStartsDespiteAForgottenForceFlagIfTheMarkStillNamesItsCluster() {
         Scene scene = Scene.of("a").nodes("a not-serving").givenUp("c1");
         InstanceId self = scene.observation().self().id();
-        DataDirectory data =
-                DataDirectory.of(new MemberId(1), new ClusterId(0xc1)).writtenOn(self);
+        DataDirectory data = Lines.data("member 1 of c1 written-on a");
         Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.decideWithoutPeers(
                         new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, mark, false),
                         scene.policy())
                 .orElseThrow();
 
-        assertInstanceOf(
-                Decision.KeepPeersFile.class,
-                withMark.apply(Optional.of(new ClusterMark("c1", List.of(), false, Optional.empty()))));
+        assertInstanceOf(Decision.KeepPeersFile.class, withMark.apply(Optional.of(ClusterMark.parse("c1"))));
         assertInstanceOf(Decision.Refuse.class, withMark.apply(Optional.empty()));
     }
 }

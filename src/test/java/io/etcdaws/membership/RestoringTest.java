@@ -94,8 +94,7 @@ class RestoringTest {
     void endsWhenTheOldClusterServesAfterAll() {
         Scene scene = scene("b")
                 .members("a", "b", "c")
-                .peer("b", "serving leader")
-                .peer("c", "serving")
+                .peers("b leader, c serving")
                 .mark("restoring c2 on i-0000000a replaces c1");
         assertEquals(
                 "c1", assertInstanceOf(Cancelled.class, start(scene)).mark().toString());
@@ -116,7 +115,7 @@ class RestoringTest {
 
     @Test
     void replacesAClusterThatServesOnlyIfToldTo() {
-        Scene scene = scene("b").members("a", "b").peer("a", "serving leader").peer("b", "serving");
+        Scene scene = scene("b").members("a", "b").peers("a leader, b serving");
         assertEquals("the group's cluster serves with quorum", refusal(scene, false));
         assertEquals("", refusal(scene, true));
     }
@@ -142,9 +141,8 @@ class RestoringTest {
 
     @Test
     void doesNotBeginWhileAQuorumOutsideTheGroupCouldGoOn() {
-        Scene scene = scene().members("a", "8 other 10.9.9.8", "9 another 10.9.9.9")
-                .peer("a", "serving leader")
-                .peer("10.9.9.8", "serving");
+        Scene scene =
+                scene().members("a", "8 other 10.9.9.8", "9 another 10.9.9.9").peers("a leader, 10.9.9.8 serving");
         assertEquals("", refusal(scene.peer("10.9.9.9", "not-serving"), true), "one of three cannot go on alone");
         String refusal = refusal(scene.peer("10.9.9.9", "holds-data"), true);
         assertTrue(
@@ -212,7 +210,7 @@ class RestoringTest {
 
     @Test
     void theMarkReplacesEveryClusterThatIsKnown() {
-        Scene scene = scene("b").mark("c5 replaces c4").data(DataDirectory.of(new MemberId(1), new ClusterId(0xc6)));
+        Scene scene = scene("b").mark("c5 replaces c4").data("member 1 of c6");
         String mark = Restoring.mark(RESTORED, scene.observation(), false).toString();
         assertEquals("restoring c2 on i-0000000a replaces c6 c5 c4", mark);
         assertEquals(mark, ClusterMark.parse(mark).toString());

@@ -19,9 +19,7 @@ class RollingRestartTest {
     @Test
     void theLeaderTransfersTheLeadershipFirst() {
         assertEquals("transfer the leadership from i-0000000a to i-0000000b", next(healthy()));
-        assertEquals(
-                "restart the etcd of i-0000000a",
-                next(healthy().peer("a", "serving").peer("b", "serving leader")));
+        assertEquals("restart the etcd of i-0000000a", next(healthy().peers("a serving, b leader")));
     }
 
     @Test
@@ -46,8 +44,8 @@ class RollingRestartTest {
         Scene withoutThird = healthy().peer("c", "silent");
 
         assertTrue(RollingRestart.isOver(withoutThird.observation()));
-        assertFalse(RollingRestart.isOver(
-                healthy().peer("a", "not-serving").peer("b", "serving leader").observation()));
+        assertFalse(
+                RollingRestart.isOver(healthy().peers("a not-serving, b leader").observation()));
     }
 
     @Test

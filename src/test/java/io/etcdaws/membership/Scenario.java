@@ -41,7 +41,7 @@ record Scenario(String title, Scene scene, Expected expected) {
     /** Applies each key to the scene. Lists and maps are read entry by entry, maps as {@code name value}. */
     private static final Map<String, BiConsumer<Scene, String>> KEYS = Map.ofEntries(
             entry("nodes", Scene::nodes),
-            entry("data", (scene, line) -> scene.data(Lines.data(line))),
+            entry("data", Scene::data),
             entry("peers-file", flag(Scene::peersFile)),
             entry("mode", Scenario::mode),
             entry("role", (scene, line) -> scene.role(choice(Role.class, line))),

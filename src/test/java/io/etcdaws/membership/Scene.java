@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * for a minute, no peers file, no mark, and etcd 3.5.16.
  */
 final class Scene {
-    static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
+    static final Instant NOW = Samples.T0;
     static final MemberId LEADER_ELSEWHERE = new MemberId(0xeeee);
 
     private static final Set<String> STATES =
@@ -70,6 +70,11 @@ final class Scene {
     /** Starts a scene for the node that decides, such as {@code a}. */
     static Scene of(String node) {
         return new Scene(Lines.node(node));
+    }
+
+    /** The same in periodic mode, after it has settled and the group was marked. */
+    static Scene running(String self, String... nodes) {
+        return of(self).settled().mark("c1").nodes(nodes);
     }
 
     /**
@@ -142,8 +147,8 @@ final class Scene {
     }
 
     /** If left out, the data directory holds data if {@link #nodes} names this node as a member that has started. */
-    Scene data(DataDirectory known) {
-        data = Optional.of(known);
+    Scene data(String line) {
+        data = Optional.of(Lines.data(line));
         return this;
     }
 
@@ -178,18 +183,20 @@ final class Scene {
      * {@code forming list NAME}.
      */
     Scene list(String name, String members) {
-        lists.put(
-                name,
-                Stream.of(members.split(", ", -1))
-                        .filter(line -> !line.isEmpty())
-                        .map(Lines::member)
-                        .toList());
+        Stream<String> lines = members.isEmpty() ? Stream.empty() : Stream.of(members.split(", "));
+        lists.put(name, lines.map(Lines::member).toList());
         return this;
     }
 
     /** Sets the probe result for an address, such as {@code serving leader}. */
     Scene peer(String address, String seen) {
         peers.put(Lines.address(address), seen);
+        return this;
+    }
+
+    /** Sets several, such as {@code a silent, b serving}. */
+    Scene peers(String lines) {
+        Stream.of(lines.split(", ")).map(line -> line.split(" ", 2)).forEach(it -> peer(it[0], it[1]));
         return this;
     }
 
@@ -305,14 +312,19 @@ final class Scene {
         return Decider.decide(observation(), policy());
     }
 
+    /** The cluster, which must have quorum. */
+    ClusterView view() {
+        return SeenCluster.withQuorum(observation()).orElseThrow();
+    }
+
     Observation observation() {
         Group group = new Group("etcd", desired.orElse(instances.size()), instances, mark.map(ClusterMark::parse));
         Map<Address, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, Sighting> all = new HashMap<>();
-        lists.values()
-                .forEach(list -> list.forEach(
-                        member -> usual(member, group).ifPresent(sighting -> all.put(member.id(), sighting))));
+        lists.values().stream()
+                .flatMap(List::stream)
+                .forEach(member -> defaultSighting(member, group).ifPresent(it -> all.put(member.id(), it)));
         all.putAll(sightings);
         return new Observation(
                 NOW,
@@ -344,8 +356,8 @@ final class Scene {
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */
-    private static Optional<Sighting> usual(Member member, Group group) {
-        return group.behind(member)
+    private static Optional<Sighting> defaultSighting(Member member, Group group) {
+        return group.instanceOf(member)
                 .map(held -> new Sighting(
                         Optional.of(held.id()), held.state(), true, NOW.minus(Duration.ofHours(1)), NOW, 100));
     }
@@ -417,13 +429,8 @@ final class Scene {
     private List<Member> ofGroup(Group group) {
         List<Member> members = new ArrayList<>();
         for (Instance instance : group.expected()) {
-            instance.address()
-                    .ifPresent(address -> members.add(new Member(
-                            new MemberId(100 + members.size()),
-                            instance.id().value(),
-                            List.of(PeerUrl.of("http", address, 2380)),
-                            List.of(),
-                            false)));
+            String idAndName = (100 + members.size()) + " " + instance.id();
+            instance.address().ifPresent(at -> members.add(Lines.member(idAndName + " " + at + " never-started")));
         }
         return members;
     }

@@ -15,7 +15,7 @@ class SnapshotTurnTest {
 
     /** Three voters, of which the first leads, and a learner. */
     private static Scene scene(String self) {
-        return Scene.of(self).settled().mark("c1").nodes("a leader", "b voter", "c voter", "d learner");
+        return Scene.running(self, "a leader", "b voter", "c voter", "d learner");
     }
 
     @ParameterizedTest

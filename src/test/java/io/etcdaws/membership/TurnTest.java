@@ -8,27 +8,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which node removes dead member 5, and when. The cluster has five voters and a learner, and member 2 leads. */
 class TurnTest {
-    private static Scene scene(String self) {
-        return Scene.of(self)
-                .settled()
-                .mark("c1")
-                .nodes(
-                        "a voter",
-                        "b leader",
-                        "c learner",
-                        "d voter",
-                        "e voter silent, terminated outside 0s 1",
-                        "f voter");
-    }
+    private static final String DEAD = " silent, terminated outside 0s 1";
 
-    @Test
-    void theNodeThatHostsTheLeaderActsAtOnce() {
-        assertDecides("remove e", scene("b"));
+    private static Scene scene(String self) {
+        return Scene.running(self, "a voter", "b leader", "c learner", "d voter", "e voter" + DEAD, "f voter");
     }
 
     @ParameterizedTest
     @CsvSource({
-        // Ten seconds for each rank: the voters by id, without the leader, then the learner.
+        // Ten seconds for each rank: the leader, the other voters by id, then the learner.
+        "b, 0s, true",
         "a, 9s, false",
         "a, 10s, true",
         "d, 19s, false",
@@ -54,53 +43,21 @@ class TurnTest {
     }
 
     @Test
-    void withoutAnythingOverdueNobodyTakesOver() {
-        assertDecides("leave to b: remove e", scene("a"));
-    }
-
-    /** This node's instance is terminating, so the group does not expect it. */
-    private static Scene leaving(String thisMember, String other) {
-        return Scene.of("a")
-                .settled()
-                .mark("c1")
-                .desired(2)
-                .nodes(
-                        "a " + thisMember + ", Terminating:Wait",
-                        "b " + other,
-                        "c voter silent, terminated outside 0s 1");
-    }
-
-    @Test
-    void aNodeThatTheGroupDoesNotExpectHasNoTurnThoughItHostsTheLeader() {
-        assertDecides("leave to b: remove c", leaving("leader", "voter"));
+    void aNodeThatTheGroupDoesNotExpectHasNoTurn() {
+        Scene leader = Scene.running("a", "a leader, Terminating:Wait", "b voter", "c voter" + DEAD);
+        assertDecides("leave to b: remove c", leader);
+        Scene follower = Scene.running("a", "a voter, Terminating:Wait", "b leader", "c voter" + DEAD);
+        assertDecides("leave to b: remove c", follower.overdue("remove c for 1h"));
     }
 
     @Test
     void theNextNodeActsAtOnceIfTheLeaderIsOutsideTheGroup() {
-        assertDecides(
-                "remove c",
-                Scene.of("b")
-                        .settled()
-                        .mark("c1")
-                        .nodes(
-                                "a leader, running outside 0s 1",
-                                "b voter",
-                                "c voter silent, terminated outside 0s 1",
-                                "d voter"));
-    }
-
-    @Test
-    void aNodeThatTheGroupDoesNotExpectDoesNotTakeOver() {
-        assertDecides("leave to b: remove c", leaving("voter", "leader").overdue("remove c for 1h"));
+        Scene scene = Scene.running("b", "a leader, running outside 0s 1", "b voter", "c voter" + DEAD, "d voter");
+        assertDecides("remove c", scene);
     }
 
     @Test
     void waitsIfNoOtherVoterIsHealthy() {
-        assertDecides(
-                "wait for others",
-                Scene.of("a")
-                        .settled()
-                        .mark("c1")
-                        .nodes("a leader, Terminating:Wait", "b learner silent, terminated outside 0s 1"));
+        assertDecides("wait for others", Scene.running("a", "a leader, Terminating:Wait", "b learner" + DEAD));
     }
 }
