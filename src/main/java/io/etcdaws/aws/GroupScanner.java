@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -32,9 +33,13 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     public sealed interface Command {}
 
-    public sealed interface ScanReply {}
+    public sealed interface ScanReply {
+        <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed);
+    }
 
-    public sealed interface LookUpReply {}
+    public sealed interface LookUpReply {
+        <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed);
+    }
 
     /** How fresh the answer must be. */
     public enum Depth {
@@ -54,10 +59,20 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
      *
      * @param at when it was asked for; this machine may have been paused since
      */
-    public record Scanned(Group group, Instant at) implements ScanReply {}
+    public record Scanned(Group group, Instant at) implements ScanReply {
+        @Override
+        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
+            return scanned.apply(this);
+        }
+    }
 
     /** The group is missing or wrong, or AWS failed. */
-    public record ScanFailed(AwsFailure failure) implements ScanReply {}
+    public record ScanFailed(AwsFailure failure) implements ScanReply {
+        @Override
+        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
+            return failed.apply(this);
+        }
+    }
 
     /** Looks up instances in EC2, also outside the group. */
     public record LookUp(Node node, Set<InstanceId> ids, Set<Address> addresses, ActorRef<LookUpReply> replyTo)
@@ -69,9 +84,19 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     }
 
     public record LookedUp(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress, Instant at)
-            implements LookUpReply {}
+            implements LookUpReply {
+        @Override
+        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
+            return found.apply(this);
+        }
+    }
 
-    public record LookUpFailed(AwsFailure failure) implements LookUpReply {}
+    public record LookUpFailed(AwsFailure failure) implements LookUpReply {
+        @Override
+        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
+            return failed.apply(this);
+        }
+    }
 
     /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}

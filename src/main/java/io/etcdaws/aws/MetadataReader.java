@@ -3,6 +3,7 @@ package io.etcdaws.aws;
 import io.etcdaws.membership.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -14,14 +15,26 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 public final class MetadataReader extends AbstractBehavior<MetadataReader.Command> {
     public sealed interface Command {}
 
-    public sealed interface Reply {}
+    public sealed interface Reply {
+        <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed);
+    }
 
     public record Read(ActorRef<Reply> replyTo) implements Command {}
 
-    public record Identified(Node node) implements Reply {}
+    public record Identified(Node node) implements Reply {
+        @Override
+        public <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed) {
+            return identified.apply(this);
+        }
+    }
 
     /** The metadata cannot be read. The message says how to fix it. */
-    public record MetadataFailed(String message) implements Reply {}
+    public record MetadataFailed(String message) implements Reply {
+        @Override
+        public <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed) {
+            return failed.apply(this);
+        }
+    }
 
     /** A call or a pause has ended. The next step runs on this actor's thread. */
     private record Then(Runnable action) implements Command {}

@@ -4,6 +4,7 @@ import io.etcdaws.membership.Notice;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -17,13 +18,25 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class NoticeWatcher extends AbstractBehavior<NoticeWatcher.Command> {
     public sealed interface Command {}
 
-    public sealed interface Event {}
+    public sealed interface Event {
+        <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown);
+    }
 
     /** Sent first, after a change, and after a failure. */
-    public record Noticed(Optional<Notice> notice) implements Event {}
+    public record Noticed(Optional<Notice> notice) implements Event {
+        @Override
+        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
+            return noticed.apply(this);
+        }
+    }
 
     /** The metadata cannot be read. Sent once per reason, and every few minutes. */
-    public record NoticesUnknown(String message) implements Event {}
+    public record NoticesUnknown(String message) implements Event {
+        @Override
+        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
+            return unknown.apply(this);
+        }
+    }
 
     private record Look() implements Command {}
 

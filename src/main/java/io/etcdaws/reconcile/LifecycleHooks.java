@@ -1,6 +1,9 @@
 package io.etcdaws.reconcile;
 
 import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.aws.GroupActions;
+import io.etcdaws.aws.NoticeWatcher;
+import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Leaving;
 import io.etcdaws.membership.LifecycleState;
@@ -8,13 +11,19 @@ import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Transition;
+import io.etcdaws.reconcile.Reconciler.Command;
+import io.etcdaws.reconcile.Reconciler.Then;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When the lifecycle hooks of this instance are extended, and when they are completed again. */
+/** Follows the termination notices of this instance, and extends and completes its lifecycle hooks. */
 final class LifecycleHooks {
     private static final Logger log = LoggerFactory.getLogger(LifecycleHooks.class);
 
@@ -28,73 +37,125 @@ final class LifecycleHooks {
     private static final Duration UNTIL_COMPLETED_AGAIN = Duration.ofMinutes(1);
 
     private final Run run;
+    private final Rounds rounds;
+    private final Pacing pacing;
+    private final Situation situation;
+    private final GroupActions actions;
     private Instant extendedAt = Instant.MIN;
     private Instant completeAgainAt = Instant.MAX;
+    private boolean noticesRead;
 
-    LifecycleHooks(Run run) {
+    LifecycleHooks(Run run, Rounds rounds, Pacing pacing) {
         this.run = run;
+        this.rounds = rounds;
+        this.pacing = pacing;
+        this.situation = run.situation();
+        this.actions = run.services().group();
     }
 
-    void beginRound() {
-        if (!run.now().isBefore(completeAgainAt)) {
-            completeAgainAt = Instant.MAX;
-            run.change(situation -> situation.withHandled(Optional.empty()));
+    Behavior<Command> watchNotices(Node self, Supplier<Behavior<Command>> afterFirstReading) {
+        ActorRef<NoticeWatcher.Event> subscriber = run.mailbox().replyTo(NoticeWatcher.Event.class, event -> {
+            onNotice(self, event.fold(NoticeWatcher.Noticed::notice, this::keepLastNotice));
+            boolean first = !noticesRead;
+            noticesRead = true;
+            return first ? afterFirstReading.get() : Behaviors.same();
+        });
+        run.mailbox().spawn(run.services().notices().apply(subscriber), "notice-watcher");
+        return Behaviors.same();
+    }
+
+    private Optional<Notice> keepLastNotice(NoticeWatcher.NoticesUnknown unknown) {
+        log.warn("cannot read termination notices: {}", unknown.message());
+        return situation.notice;
+    }
+
+    /** A new notice resets what was done for the old one. */
+    private void onNotice(Node self, Optional<Notice> heard) {
+        if (heard.equals(situation.notice)) {
+            return;
         }
+        situation.notice = heard;
+        situation.noticedAt = run.now();
+        situation.transferred = false;
+        heard.ifPresent(notice -> log.warn("termination notice: {}", notice.detail()));
+        if (run.isPeriodic()) {
+            Then heartbeat = new Then(() -> {
+                situation.group.ifPresent(group -> extendIfOverdue(self, group));
+                return Behaviors.same();
+            });
+            run.mailbox().timers().startTimerWithFixedDelay("heartbeat", heartbeat, BETWEEN_HEARTBEATS);
+        }
+        rounds.skipPause();
     }
 
     /** Keeps the terminate hook from expiring while rounds fail, hang, or do something else. */
-    void extendIfOverdue(Node self, Group group) {
-        boolean completed = run.situation()
-                .handled()
-                .filter(state -> state.waitsAt(Transition.TERMINATING))
-                .isPresent();
-        if (isEnding() && !completed && Leaving.keepsInstance(group, run.decision()) && isUnextendedFor(OVERDUE)) {
-            run.services()
-                    .group()
-                    .hold(self, group.name(), Transition.TERMINATING)
-                    .whenComplete((done, failure) -> {
-                        if (failure != null) {
-                            log.warn(
-                                    "cannot delay the termination of this instance: {}",
-                                    AwsFailure.unwrap(failure).getMessage());
-                        }
-                    });
+    private void extendIfOverdue(Node self, Group group) {
+        boolean completed =
+                situation.handled.isPresent() && situation.handled.get().waitsAt(Transition.TERMINATING);
+        boolean needed = situation.isTerminating() && !completed && Leaving.keepsInstance(group, rounds.decision());
+        if (needed && isUnextendedFor(OVERDUE)) {
+            actions.hold(self, group.name(), Transition.TERMINATING).whenComplete((done, failure) -> {
+                if (failure != null) {
+                    String why = AwsFailure.unwrap(failure).getMessage();
+                    log.warn("cannot delay the termination of this instance: {}", why);
+                }
+            });
         }
-    }
-
-    boolean isHeartbeatDue() {
-        return isUnextendedFor(BETWEEN_HEARTBEATS);
     }
 
     private boolean isUnextendedFor(Duration time) {
         return Duration.between(extendedAt, run.now()).compareTo(time) >= 0;
     }
 
-    void extended() {
-        extendedAt = run.now();
+    Behavior<Command> hold(HoldLifecycle hold, Observation seen) {
+        if (!isUnextendedFor(BETWEEN_HEARTBEATS)) {
+            return rounds.waitFor(hold.waitingFor());
+        }
+        rounds.setActivity("extending the lifecycle action");
+        return rounds.awaitAction(
+                actions.hold(seen.self(), seen.group().name(), hold.transition()),
+                done -> {
+                    extendedAt = run.now();
+                    return rounds.waitFor(hold.waitingFor());
+                },
+                failure -> rounds.fail(RunResult.of(AwsFailure.unwrap(failure))));
     }
 
-    /** Also if no hook of this program waits: other hooks are not ours to complete. */
-    void completed() {
-        completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
-        ignoreState();
+    Behavior<Command> complete(Transition transition, Observation seen) {
+        rounds.setActivity("completing the lifecycle action");
+        return rounds.awaitAction(
+                actions.complete(seen.self(), seen.group().name(), transition),
+                done -> {
+                    // Also if no hook of this program waits: other hooks are not ours to complete.
+                    situation.handled = seen.lifecycle();
+                    completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
+                    log.info("{}", done);
+                    return rounds.continueAfter(pacing.afterGroupAction(situation.settled), done);
+                },
+                failure -> onNotCompleted(transition, seen, AwsFailure.unwrap(failure)));
     }
 
-    /** The instance's present state needs no further action. */
-    void ignoreState() {
-        Optional<LifecycleState> present = run.observation().flatMap(Observation::lifecycle);
-        run.change(situation -> situation.withHandled(present));
+    private Behavior<Command> onNotCompleted(Transition transition, Observation seen, AwsFailure why) {
+        if (why.retryable() || transition == Transition.TERMINATING) {
+            return rounds.fail(RunResult.of(why));
+        }
+        // The cluster must not wait for a permission that may never come.
+        log.warn("cannot complete the launch hook; trying again only after a restart or reload: {}", why.getMessage());
+        situation.handled = seen.lifecycle();
+        return rounds.continueAfter(pacing.regular(), "the launch hook could not be completed");
     }
 
-    /** A pause, shortened to the next heartbeat if this instance is terminating. */
-    Duration orHeartbeat(Duration pause) {
-        return isEnding() && pause.compareTo(BETWEEN_HEARTBEATS) > 0 ? BETWEEN_HEARTBEATS : pause;
+    void beginRound() {
+        if (!run.now().isBefore(completeAgainAt)) {
+            completeAgainAt = Instant.MAX;
+            situation.handled = Optional.empty();
+        }
     }
 
-    private boolean isEnding() {
-        return run.situation()
-                .notice()
-                .filter(notice -> notice.kind() != Notice.Kind.AT_RISK)
-                .isPresent();
+    /** A new lifecycle state resets what was done for the old one. */
+    void observed(Optional<LifecycleState> state) {
+        if (!situation.handled.equals(state)) {
+            situation.handled = Optional.empty();
+        }
     }
 }

@@ -14,6 +14,7 @@ import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
+import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Policy.Role;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -47,7 +49,6 @@ final class ObservationDraft {
 
     private final Node self;
     private final Policy policy;
-    private final Situation situation;
     private final Function<Address, Endpoint> endpoints;
     private final Duration lookUpMaxAge;
     private Memory memory;
@@ -67,15 +68,9 @@ final class ObservationDraft {
      * @param lookUpMaxAge how long an answer of EC2 is reused
      */
     ObservationDraft(
-            Node self,
-            Policy policy,
-            Situation situation,
-            Function<Address, Endpoint> endpoints,
-            Duration lookUpMaxAge,
-            Memory memory) {
+            Node self, Policy policy, Function<Address, Endpoint> endpoints, Duration lookUpMaxAge, Memory memory) {
         this.self = self;
         this.policy = policy;
-        this.situation = situation;
         this.endpoints = endpoints;
         this.lookUpMaxAge = lookUpMaxAge;
         this.memory = memory;
@@ -183,11 +178,15 @@ final class ObservationDraft {
         answered = true;
     }
 
+    Node self() {
+        return self;
+    }
+
     Memory memory() {
         return memory;
     }
 
-    Observation finish(Instant now, LocalFiles.Found files) {
+    Observation finish(Instant now, LocalFiles.Found files, Situation situation) {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();
@@ -211,26 +210,26 @@ final class ObservationDraft {
                 files.peersFileOf(self),
                 peers,
                 memory.sightings(),
-                continuity());
+                continuity(situation));
     }
 
-    private Continuity continuity() {
+    private Continuity continuity(Situation situation) {
         PeriodicMemory periodic = memory.periodic();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
         Optional<LifecycleState> state = group().find(self.id()).flatMap(Instance::lifecycle);
         return new Continuity(
-                situation.settled(),
+                situation.settled,
                 memory.clusterSeen(),
-                situation.notice(),
-                situation.noticedAt(),
+                situation.notice,
+                situation.noticedAt,
                 periodic.lost(),
                 idle,
                 periodic.overdue(),
                 periodic.unmarkedSince(),
-                situation.markRefused(),
-                state.isPresent() && state.equals(situation.handled()),
-                situation.transferred());
+                situation.markRefused,
+                state.isPresent() && state.equals(situation.handled),
+                situation.transferred);
     }
 
     /** Empty in one-shot mode, which has no earlier answer. */
@@ -241,11 +240,7 @@ final class ObservationDraft {
     private Map<InstanceId, Sighting> readsOfLost() {
         Map<InstanceId, Sighting> reads = new HashMap<>();
         for (InstanceId id : lost()) {
-            group().find(id)
-                    .map(held -> Sighting.once(Optional.of(id), held.state(), true, memory.groupScannedAt()))
-                    .or(() -> Optional.ofNullable(foundById.get(id))
-                            .map(found -> Sighting.once(Optional.of(id), found.state(), false, lookedUpAt)))
-                    .ifPresent(read -> reads.put(id, read));
+            sighting(group().find(id), Optional.ofNullable(foundById.get(id))).ifPresent(read -> reads.put(id, read));
         }
         return reads;
     }
@@ -259,45 +254,45 @@ final class ObservationDraft {
     }
 
     private Optional<Long> index(Member learner) {
-        return peers.values().stream()
-                .filter(PeerState.Serving.class::isInstance)
-                .map(PeerState.Serving.class::cast)
+        return serving()
                 .filter(serving -> serving.self().equals(learner.id()))
-                .map(PeerState.Serving::index)
+                .map(Serving::index)
                 .findFirst();
     }
 
     /** Voters that serve. What EC2 says about them proves nothing. */
     private Set<MemberId> servingVoters() {
-        return peers.values().stream()
-                .filter(PeerState.Serving.class::isInstance)
-                .map(PeerState.Serving.class::cast)
+        return serving()
                 .filter(serving -> !serving.learner())
-                .map(PeerState.Serving::self)
+                .map(Serving::self)
                 .collect(Collectors.toSet());
     }
 
+    private Stream<Serving> serving() {
+        return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
+    }
+
     private Optional<Sighting> read(Member member) {
-        Optional<Instance> held = inGroup(member);
-        if (held.isPresent()) {
-            Instance instance = held.get();
-            return Optional.of(
-                    Sighting.once(Optional.of(instance.id()), instance.state(), true, memory.groupScannedAt()));
+        Optional<Sighting> found = sighting(inGroup(member), inEc2(member));
+        if (found.isEmpty() && wasLookedUp(member)) {
+            Optional<InstanceId> id = InstanceId.fromName(member.name());
+            return Optional.of(Sighting.once(id, InstanceState.NOT_FOUND, false, lookedUpAt));
         }
-        Optional<Instance> found = InstanceId.fromName(member.name())
+        return found.or(() -> Optional.ofNullable(memory.sightings().get(member.id())));
+    }
+
+    private Optional<Sighting> sighting(Optional<Instance> inGroup, Optional<Instance> inEc2) {
+        Instant at = inGroup.isPresent() ? memory.groupScannedAt() : lookedUpAt;
+        return inGroup.or(() -> inEc2)
+                .map(instance -> Sighting.once(Optional.of(instance.id()), instance.state(), inGroup.isPresent(), at));
+    }
+
+    private Optional<Instance> inEc2(Member member) {
+        return InstanceId.fromName(member.name())
                 .map(id -> Optional.ofNullable(foundById.get(id)))
                 .orElseGet(() -> member.peerUrls().stream()
                         .flatMap(url -> Optional.ofNullable(foundByAddress.get(url.host())).stream())
                         .findFirst());
-        if (found.isPresent()) {
-            return Optional.of(
-                    Sighting.once(Optional.of(found.get().id()), found.get().state(), false, lookedUpAt));
-        }
-        boolean lookedUp = wasLookedUp(member);
-        return lookedUp
-                ? Optional.of(
-                        Sighting.once(InstanceId.fromName(member.name()), InstanceState.NOT_FOUND, false, lookedUpAt))
-                : Optional.ofNullable(memory.sightings().get(member.id()));
     }
 
     private boolean wasLookedUp(Member member) {
@@ -323,17 +318,14 @@ final class ObservationDraft {
     /** By the member id that an etcd answers with, because the group does not know DNS names. */
     private Optional<Instance> whereItServes(Member member) {
         return peers.entrySet().stream()
-                .filter(peer -> peer.getValue() instanceof PeerState.Serving serving
+                .filter(peer -> peer.getValue() instanceof Serving serving
                         && serving.self().equals(member.id()))
                 .flatMap(peer -> group().findAt(peer.getKey()).stream())
                 .findFirst();
     }
 
     Group group() {
-        if (group == null) {
-            throw new IllegalStateException("the group was not scanned yet");
-        }
-        return group;
+        return Objects.requireNonNull(group, "the group was not scanned yet");
     }
 
     private Map<MemberId, Member> members() {

@@ -5,7 +5,7 @@ import io.etcdaws.membership.Observation;
 import java.util.Optional;
 
 /**
- * The result of a run.
+ * The result of a run, with what it saw and decided last.
  *
  * @param message what was done; or what failed, and how to fix it
  */

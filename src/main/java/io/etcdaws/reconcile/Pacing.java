@@ -39,7 +39,7 @@ final class Pacing {
         this.failures = new Pauses(shorter(FIRST_AFTER_FAILURE, longest), longest);
     }
 
-    private static Duration shorter(Duration one, Duration other) {
+    static Duration shorter(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
 
@@ -81,6 +81,11 @@ final class Pacing {
         return settled ? refusals.next() : waiting.next();
     }
 
+    /** After a call to the group. A node without a peers file continues soon, because etcd waits for it. */
+    Duration afterGroupAction(boolean settled) {
+        return settled ? regular() : waiting.next();
+    }
+
     Duration afterRefusal() {
         return refusals.next();
     }
@@ -103,8 +108,7 @@ final class Pacing {
 
         Duration next() {
             Duration now = next;
-            Duration longer = now.multipliedBy(3).dividedBy(2);
-            next = longer.compareTo(longest) > 0 ? longest : longer;
+            next = shorter(now.multipliedBy(3).dividedBy(2), longest);
             return now;
         }
 

@@ -14,25 +14,18 @@ import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Recheck;
-import io.etcdaws.membership.Restart;
-import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
-import io.etcdaws.reconcile.Observer.ObservationFailed;
-import io.etcdaws.reconcile.Observer.Observed;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.reconcile.Mailbox.Handler;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -43,10 +36,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,33 +53,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     /** Stop as soon as no change is under way and the operator's command does not run. */
     public record Finish() implements Command {}
 
-    private record MetadataAnswered(MetadataReader.Reply reply) implements Command {}
-
-    private record NoticesAnswered(NoticeWatcher.Event event) implements Command {}
-
-    private record DataLookedAt(LocalFiles.Found found) implements Command {}
-
-    private record GroupGlanced(BriefLook.Seen seen) implements Command {}
-
-    private record FilesRead(LocalFiles.Found found) implements Command {}
-
-    private record AnotherRunDecides() implements Command {}
-
-    private record FilesUnusable(Throwable failure) implements Command {}
-
-    private record ObserverAnswered(Observer.Reply reply) implements Command {}
-
-    /** An action of the {@link Enactor} has ended. The next step is decided on this actor's thread. */
-    record Acted(Supplier<Optional<Next>> next) implements Command {}
-
-    /** The operator's command has exited. It runs in parallel with the rounds. */
-    record CommandEnded(ChangeCommand.Result result) implements Command {}
-
-    private record NextRound() implements Command {}
-
-    private record HeartbeatDue() implements Command {}
-
-    private record TimeIsUp() implements Command {}
+    /** A reply, a result or a timer has arrived. The next step runs on this actor's thread. */
+    record Then(Supplier<Behavior<Command>> step) implements Command {}
 
     /**
      * The reconciler's collaborators.
@@ -113,60 +79,44 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             Executor blocking,
             MonotonicClock clock,
             UnaryOperator<Duration> jitter,
-            RoundListener listener) {
-        /** The actors that must live as long as the run. */
-        private List<ActorRef<?>> actors() {
-            List<ActorRef<?>> actors = new ArrayList<>(List.of(metadata, observing.groupScanner(), writer));
-            changeCommand.ifPresent(actors::add);
-            return actors;
-        }
-    }
+            RoundListener listener) {}
 
-    private final TimerScheduler<Command> timers;
     private final Run run;
     private final Services services;
+    private final Situation situation;
+    private final Rounds rounds;
     private final LifecycleHooks hooks;
     private final Enactor enactor;
-    private final CompletableFuture<Outcome> result;
     private final Instant deadline;
 
     private Optional<Node> self = Optional.empty();
     private Memory memory = Memory.blank();
-    private Optional<LocalFiles.Found> local = Optional.empty();
-    private Optional<Group> lastGroup = Optional.empty();
-    private Optional<Instant> groupMissingSince = Optional.empty();
-    private Optional<AwsFailure> withoutAws = Optional.empty();
     private Recheck recheck = Recheck.NONE;
-    private boolean converged;
-    private boolean noticesRead;
-    private boolean noticedMeanwhile;
-    private boolean finishing;
+    private Optional<Instant> groupMissingSince = Optional.empty();
 
-    private Reconciler(
-            ActorContext<Command> context, TimerScheduler<Command> timers, Run run, CompletableFuture<Outcome> result) {
-        super(context);
-        this.timers = timers;
+    private Reconciler(Run run, CompletableFuture<Outcome> result) {
+        super(run.mailbox().context());
         this.run = run;
         this.services = run.services();
-        this.hooks = new LifecycleHooks(run);
-        this.enactor = new Enactor(context, run, hooks);
-        this.result = result;
+        this.situation = run.situation();
+        Pacing pacing = new Pacing(run.settings(), services.jitter(), run.now());
+        this.rounds = new Rounds(run, pacing, () -> self.isEmpty() ? readMetadata() : startRound(), result);
+        this.hooks = new LifecycleHooks(run, rounds, pacing);
+        this.enactor = new Enactor(run, rounds, pacing, hooks);
         this.deadline = run.now().plus(run.settings().timeout());
     }
 
-    /**
-     * Starts a reconciler.
-     *
-     * @param result completed when the run has ended
-     */
+    /** Starts a run, which completes the result when it ends. */
     public static Behavior<Command> create(
             Services services, Policy policy, ReconcileSettings settings, CompletableFuture<Outcome> result) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            if (settings.mode() != Mode.PERIODIC) {
-                timers.startSingleTimer(new TimeIsUp(), settings.timeout());
-            }
-            services.actors().forEach(context::watch);
-            Reconciler reconciler = new Reconciler(context, timers, new Run(services, policy, settings), result);
+            context.watch(services.metadata());
+            context.watch(services.observing().groupScanner());
+            context.watch(services.writer());
+            services.changeCommand().ifPresent(context::watch);
+            Mailbox mailbox = new Mailbox(context, timers);
+            Run run = new Run(services, policy, settings, mailbox, new Narrator(settings.mode()), new Situation());
+            Reconciler reconciler = new Reconciler(run, result);
             reconciler.begin();
             return reconciler;
         }));
@@ -175,253 +125,142 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(DataLookedAt.class, this::onDataLookedAt)
-                .onMessage(GroupGlanced.class, this::onGroupGlanced)
-                .onMessage(MetadataAnswered.class, this::onMetadataAnswered)
-                .onMessage(NoticesAnswered.class, this::onNoticesAnswered)
-                .onMessage(NextRound.class, this::onNextRound)
-                .onMessage(FilesRead.class, this::onFilesRead)
-                .onMessage(AnotherRunDecides.class, this::onAnotherRunDecides)
-                .onMessage(FilesUnusable.class, unusable -> filesUnusable(unusable.failure()))
-                .onMessage(ObserverAnswered.class, this::onObserverAnswered)
-                .onMessage(Acted.class, acted -> goOn(enactor.ended(acted)))
-                .onMessage(CommandEnded.class, this::onCommandEnded)
-                .onMessage(HeartbeatDue.class, this::onHeartbeatDue)
-                .onMessage(TimeIsUp.class, this::onTimeIsUp)
-                .onMessage(Finish.class, this::onFinish)
+                .onMessage(Then.class, this::onThen)
+                .onMessage(Finish.class, finish -> rounds.finish())
                 .onSignal(
                         ChildFailed.class,
-                        failed -> end(RunResult.bug(failed.getCause().toString())))
-                .onSignal(Terminated.class, this::onTerminated)
+                        failed -> endWithBug(failed.getCause().toString()))
+                .onSignal(
+                        Terminated.class,
+                        actor -> endWithBug(actor.getRef().path().name() + " stopped unexpectedly"))
                 .build();
     }
 
-    private Mode mode() {
-        return run.settings().mode();
+    private Behavior<Command> onThen(Then then) {
+        try {
+            return then.step().get();
+        } catch (RuntimeException e) {
+            log.error("unexpected error in a round", e);
+            return endWithBug(e.toString());
+        }
     }
 
-    // Start with own data.
+    private Behavior<Command> endWithBug(String what) {
+        return rounds.endRun(RunResult.bug(what));
+    }
+
+    // Before the first round.
 
     private void begin() {
-        run.beginRound();
-        if (mode() == Mode.PLAN || run.policy().role() == Role.PROXY) {
-            readMetadata();
-            return;
+        if (!run.isPeriodic()) {
+            Duration timeout = run.settings().timeout();
+            run.mailbox().schedule("timeout", timeout, () -> onTimeout(timeout));
         }
-        getContext()
-                .pipeToSelf(
-                        // Own data needs no certificates to start.
-                        run.onDisk(services.files()::look),
-                        (found, failure) -> failure == null ? new DataLookedAt(found) : new FilesUnusable(failure));
-    }
-
-    private Behavior<Command> onDataLookedAt(DataLookedAt looked) {
-        local = Optional.of(looked.found());
-        if (!looked.found().dataDirectory().holdsData()) {
+        rounds.begin();
+        if (mayStartWithOwnData()) {
+            // Own data needs no certificates to start.
+            readFiles(services.files()::look, this::startWithOwnData);
+        } else {
             readMetadata();
-            return this;
         }
-        watched(getContext()
-                .spawn(
-                        BriefLook.create(
-                                services.metadata(),
-                                services.observing().groupScanner(),
-                                getContext().messageAdapter(BriefLook.Seen.class, GroupGlanced::new)),
-                        "brief-look"));
-        return this;
     }
 
-    private Behavior<Command> onGroupGlanced(GroupGlanced glanced) {
-        BriefLook.Seen seen = glanced.seen();
-        lastGroup = seen.group();
-        return startAtOnce(seen.node(), local.orElseThrow().etcdEndedEarly()).orElseGet(() -> {
-            readMetadata();
-            return this;
-        });
+    private Behavior<Command> onTimeout(Duration timeout) {
+        return self.isEmpty() ? rounds.endRun(RunResult.timedOutUnidentified(timeout)) : rounds.timeOut();
     }
 
-    /** Lets etcd start with this node's own data, if that is known to be safe. */
-    private Optional<Behavior<Command>> startAtOnce(Optional<Node> node, boolean etcdEndedEarly) {
-        LocalFiles.Found found = local.orElseThrow();
-        run.identify(node.map(Node::id).or(found::machine));
-        return run.instance()
-                .flatMap(instance -> Restart.decideWithoutPeers(
-                        new Restart.Known(
-                                instance,
-                                node,
-                                found.dataDirectory(),
-                                node.map(found::peersFileOf).orElseGet(() -> found.peersFileOf(instance)),
-                                lastGroup.flatMap(Group::clusterMark),
-                                etcdEndedEarly),
-                        run.policy()))
-                .map(decided -> {
-                    run.narrator().decided(decided, run.now(), Optional.empty());
-                    return goOn(decided.accept(enactor));
-                });
+    private boolean mayStartWithOwnData() {
+        return !situation.settled && !run.isPlan() && run.policy().role() == Role.MEMBER;
+    }
+
+    private Behavior<Command> startWithOwnData(LocalFiles.Found files) {
+        situation.files = Optional.of(files);
+        return files.dataDirectory().holdsData()
+                ? new OwnDataStart(run, enactor, files, this::readMetadata).askAwsFirst()
+                : readMetadata();
     }
 
     /** Without AWS, etcd can still start with its own data. */
-    private Optional<Behavior<Command>> startWithoutAws() {
-        boolean waits = !run.situation().settled()
-                && mode() != Mode.PLAN
-                && run.policy().role() == Role.MEMBER;
-        return waits && local.isPresent() ? startAtOnce(self, false) : Optional.empty();
+    private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
+        return mayStartWithOwnData() && situation.files.isPresent()
+                ? new OwnDataStart(run, enactor, situation.files.get(), () -> rounds.fail(failure)).decide(self, false)
+                : rounds.fail(failure);
     }
 
-    // Metadata.
-
-    private void readMetadata() {
-        services.metadata()
-                .tell(new MetadataReader.Read(
-                        getContext().messageAdapter(MetadataReader.Reply.class, MetadataAnswered::new)));
+    private Behavior<Command> readMetadata() {
+        Handler<MetadataReader.Reply> answered = reply -> reply.fold(
+                identified -> onIdentified(identified.node()),
+                failed -> startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message())));
+        services.metadata().tell(new MetadataReader.Read(run.mailbox().replyTo(MetadataReader.Reply.class, answered)));
+        return this;
     }
 
-    private Behavior<Command> onMetadataAnswered(MetadataAnswered answered) {
-        if (answered.reply() instanceof MetadataReader.MetadataFailed failed) {
-            return startWithoutAws().orElseGet(() -> fail(new RunResult(ExitCode.METADATA, failed.message())));
-        }
-        Node node = ((MetadataReader.Identified) answered.reply()).node();
+    private Behavior<Command> onIdentified(Node node) {
         log.info("this node is {} at {} in {}", node.id(), node.address(), node.zone());
         self = Optional.of(node);
-        run.identify(Optional.of(node.id()));
-        enactor.use(watched(getContext().spawn(services.changer().apply(node), "membership-changer")));
-        if (run.policy().role() == Role.PROXY) {
-            return startRound();
-        }
-        ActorRef<NoticeWatcher.Event> replies =
-                getContext().messageAdapter(NoticeWatcher.Event.class, NoticesAnswered::new);
-        watched(getContext().spawn(services.notices().apply(replies), "notice-watcher"));
-        return this;
-    }
-
-    /** The first round starts after the first reading: a terminating node must not join. */
-    private Behavior<Command> onNoticesAnswered(NoticesAnswered answered) {
-        onNotices(answered.event());
-        if (noticesRead) {
-            return this;
-        }
-        noticesRead = true;
-        return startRound();
-    }
-
-    private void onNotices(NoticeWatcher.Event event) {
-        if (event instanceof NoticeWatcher.NoticesUnknown unknown) {
-            log.warn("cannot read termination notices: {}", unknown.message());
-            return;
-        }
-        Optional<Notice> heard = ((NoticeWatcher.Noticed) event).notice();
-        if (heard.equals(run.situation().notice())) {
-            return;
-        }
-        run.change(situation -> situation.with(heard, run.now()));
-        heard.ifPresent(notice -> log.warn("termination notice: {}", notice.detail()));
-        if (run.isPeriodic()) {
-            timers.startTimerWithFixedDelay(new HeartbeatDue(), LifecycleHooks.BETWEEN_HEARTBEATS);
-        }
-        if (timers.isTimerActive(NextRound.class)) {
-            timers.startSingleTimer(NextRound.class, new NextRound(), Duration.ZERO);
-        } else {
-            noticedMeanwhile = true;
-        }
-    }
-
-    private Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
-        lastGroup.ifPresent(group -> hooks.extendIfOverdue(self.orElseThrow(), group));
-        return this;
+        situation.instance = Optional.of(node.id());
+        enactor.startChanger(node);
+        // A member reads its notices first: a terminating node must not join.
+        return run.policy().role() == Role.PROXY ? startRound() : hooks.watchNotices(node, this::startRound);
     }
 
     // Observe.
 
-    private Behavior<Command> onNextRound(NextRound next) {
-        if (self.isEmpty()) {
-            readMetadata();
-            return this;
-        }
-        return startRound();
-    }
-
     private Behavior<Command> startRound() {
-        run.does("observing the group and its peers");
+        rounds.setActivity("observing the group and its peers");
         hooks.beginRound();
-        noticedMeanwhile = false;
-        withoutAws = Optional.empty();
-        if (!converged || run.situation().notice().isPresent()) {
+        if (!rounds.isConverged() || situation.notice.isPresent()) {
             recheck = Recheck.NONE;
         }
-        run.beginRound();
+        rounds.begin();
         // Also loads the current certificates for the probes.
-        getContext()
-                .pipeToSelf(
-                        run.onDisk(this::lockAndRead),
-                        (found, failure) -> failure != null
-                                ? new FilesUnusable(failure)
-                                : found.<Command>map(FilesRead::new).orElseGet(AnotherRunDecides::new));
-        return this;
+        return readFiles(this::lockAndRead, files -> {
+            if (files.isEmpty()) {
+                return rounds.waitFor("another etcd-aws process on this machine");
+            }
+            situation.files = files;
+            return observe(Optional.empty());
+        });
     }
 
     /** Locks the start of etcd against other etcd-aws processes on this machine. A plan changes nothing and needs no lock. */
     private Optional<LocalFiles.Found> lockAndRead() throws LocalFiles.Unusable {
-        return mode() == Mode.PLAN || services.files().tryLock()
-                ? Optional.of(services.files().read())
-                : Optional.empty();
+        LocalFiles files = services.files();
+        return run.isPlan() || files.tryLock() ? Optional.of(files.read()) : Optional.empty();
     }
 
-    private Behavior<Command> onAnotherRunDecides(AnotherRunDecides another) {
-        return goOn(enactor.waitFor("another etcd-aws process on this machine"));
+    private <T> Behavior<Command> readFiles(Callable<T> read, Handler<T> done) {
+        return run.mailbox().await(run.onDisk(read), done, failure -> {
+            if (failure instanceof LocalFiles.Unusable) {
+                return rounds.fail(new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage())));
+            }
+            log.error("unexpected error while reading local files", failure);
+            return endWithBug(failure.toString());
+        });
     }
 
-    private Behavior<Command> filesUnusable(Throwable failure) {
-        if (failure instanceof LocalFiles.Unusable known) {
-            return fail(new RunResult(ExitCode.CONFIGURATION, String.valueOf(known.getMessage())));
+    /** If AWS has failed in this round, observes the group as it was seen last. */
+    private Behavior<Command> observe(Optional<AwsFailure> withoutAws) {
+        Duration maxAge = run.settings().lookUpMaxAge();
+        var draft = new ObservationDraft(self.orElseThrow(), run.policy(), services.endpoints(), maxAge, memory);
+        // Reads the files last: an empty data directory only counts as lost if it was empty after the members listed
+        // this node as started.
+        Supplier<Behavior<Command>> done =
+                () -> readFiles(services.files()::read, files -> decide(draft, files, withoutAws));
+        Observer observer = new Observer(run, draft, recheck, done, this::onAwsFailed);
+        if (withoutAws.isPresent()) {
+            return observer.startWithoutAws(rounds.observation().orElseThrow().group());
         }
-        log.error("unexpected error while reading local files", failure);
-        return end(RunResult.bug(failure.toString()));
-    }
-
-    private Behavior<Command> onFilesRead(FilesRead read) {
-        local = Optional.of(read.found());
-        return observe(Optional.empty());
-    }
-
-    /**
-     * Starts an observation.
-     *
-     * @param last the group as it was seen last, to observe without AWS
-     */
-    private Behavior<Command> observe(Optional<Group> last) {
-        ObservationDraft draft = new ObservationDraft(
-                self.orElseThrow(),
-                run.policy(),
-                run.situation(),
-                services.endpoints(),
-                run.settings().lookUpMaxAge(),
-                memory);
-        watched(getContext()
-                .spawnAnonymous(Observer.create(
-                        services.observing(),
-                        self.orElseThrow(),
-                        draft,
-                        recheck,
-                        () -> run.onDisk(services.files()::read),
-                        // A cluster that needed no change is only checked briefly.
-                        converged ? Depth.LIGHT : Depth.FULL,
-                        last,
-                        services.clock(),
-                        getContext().messageAdapter(Observer.Reply.class, ObserverAnswered::new))));
-        return this;
+        // A cluster that needed no change is only checked briefly.
+        return observer.start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
     }
 
     /** AWS's answers may be delayed, so a group must fail to list this instance for a while before that counts. */
-    private Behavior<Command> onObservationFailed(AwsFailure failure) {
-        Optional<Group> last = run.observation().map(Observation::group).filter(group -> isInterrupted());
-        if (last.isPresent()) {
-            run.narrator()
-                    .blocked(
-                            failure.getMessage()
-                                    + "; EC2 terminates this instance within two minutes, so this node uses the last answer",
-                            run.now());
-            withoutAws = Optional.of(failure);
-            return observe(last);
+    private Behavior<Command> onAwsFailed(AwsFailure failure) {
+        if (situation.isInterrupted() && rounds.observation().isPresent()) {
+            String next = "; EC2 terminates this instance within two minutes, so this node uses the last answer";
+            run.narrator().blocked(failure.getMessage() + next, run.now());
+            return observe(Optional.of(failure));
         }
         boolean missing = failure.kind() == Kind.NOT_IN_GROUP || failure.kind() == Kind.NOT_FOUND;
         if (missing && !run.isPeriodic()) {
@@ -429,163 +268,45 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             groupMissingSince = Optional.of(since);
             Duration confirmAfter = run.policy().confirmAfter();
             if (Duration.between(since, run.now()).compareTo(confirmAfter) < 0) {
-                run.narrator()
-                        .blocked(
-                                failure.getMessage() + "; checking again for " + Describe.duration(confirmAfter)
-                                        + ", because the answers of AWS may be delayed",
-                                run.now());
-                return goOn(enactor.waitFor("the group to list this instance"));
+                String next = "; checking again for " + Describe.duration(confirmAfter)
+                        + ", because the answers of AWS may be delayed";
+                run.narrator().blocked(failure.getMessage() + next, run.now());
+                return rounds.waitFor("the group to list this instance");
             }
         }
-        return startWithoutAws().orElseGet(() -> fail(RunResult.of(failure)));
-    }
-
-    /**
-     * Whether EC2 interrupts this spot instance. Then it only leaves the cluster, for which it does not need AWS.
-     */
-    private boolean isInterrupted() {
-        return run.situation()
-                .notice()
-                .filter(notice -> notice.kind() == Notice.Kind.INTERRUPTED)
-                .isPresent();
+        return startWithOwnDataOrFail(RunResult.of(failure));
     }
 
     // Decide.
 
-    private Behavior<Command> onObserverAnswered(ObserverAnswered answered) {
-        if (answered.reply() instanceof ObservationFailed failed) {
-            return onObservationFailed(failed.failure());
-        }
-        if (answered.reply() instanceof Observer.FilesUnusable unusable) {
-            return filesUnusable(unusable.failure());
-        }
-        if (finishing) {
+    private Behavior<Command> decide(ObservationDraft draft, LocalFiles.Found files, Optional<AwsFailure> withoutAws) {
+        if (rounds.isFinishing()) {
             return this;
         }
-        if (withoutAws.isPresent() && !isInterrupted()) {
-            return fail(RunResult.of(withoutAws.get()));
+        if (withoutAws.isPresent() && !situation.isInterrupted()) {
+            return rounds.fail(RunResult.of(withoutAws.get()));
         }
-        Observed observed = upToDate((Observed) answered.reply());
-        Observation seen = observed.observation();
+        // Includes a notice that arrived during the observation, so that a terminating node does not join first.
+        Observation seen = draft.finish(run.now(), files, situation);
+        hooks.observed(seen.lifecycle());
         Decision decided = Decider.decide(seen, run.policy());
         if (!recheck.allows(decided, seen)) {
             recheck = Recheck.NONE;
-            return observe(withoutAws.map(failure -> seen.group()));
+            return observe(withoutAws);
         }
-        recheck = Recheck.after(run.round(), seen, decided);
+        recheck = Recheck.after(rounds.number(), seen, decided);
         groupMissingSince = Optional.empty();
-        lastGroup = Optional.of(seen.group());
+        situation.group = Optional.of(seen.group());
+        memory = draft.memory().with(draft.memory().periodic().withDecision(decided, run.now()));
         run.narrator().observed(seen);
-        memory = observed.memory().with(observed.memory().periodic().withDecision(decided, run.now()));
-        run.decided(seen, decided, local.flatMap(LocalFiles.Found::expiring));
-        if (mode() == Mode.PLAN) {
-            return finishPlan(decided);
+        rounds.decided(seen, decided);
+        if (run.isPlan()) {
+            // A plan only waits for time to pass, so that it can show what happens then.
+            boolean early = decided instanceof Wait wait && wait.until() == Until.TIME_PASSES;
+            return early ? rounds.waitFor("time to pass") : rounds.endRun(RunResult.planned(decided));
         }
-        run.narrator()
-                .decided(
-                        decided,
-                        run.now(),
-                        run.isPeriodic() ? Optional.empty() : Optional.of(Duration.between(run.now(), deadline)));
-        return goOn(enactor.carryOut(decided, observed));
-    }
-
-    /** Adds a termination notice that arrived during the observation, so that a terminating node does not join first. */
-    private Observed upToDate(Observed observed) {
-        Observation seen = observed.observation();
-        run.change(situation -> situation.shown(seen.lifecycle()));
-        noticedMeanwhile = false;
-        Situation situation = run.situation();
-        return observed.with(
-                seen.continuity().withNotice(situation.notice(), situation.noticedAt(), situation.transferred()));
-    }
-
-    /** A plan only waits for time to pass, so that it can show what happens then. */
-    private Behavior<Command> finishPlan(Decision decided) {
-        boolean early = decided instanceof Wait wait && wait.until() == Until.TIME_PASSES;
-        return early ? goOn(enactor.waitFor("time to pass")) : end(RunResult.planned(decided));
-    }
-
-    // Rest, and the end.
-
-    private Behavior<Command> goOn(Optional<Next> next) {
-        if (next.isEmpty()) {
-            return this;
-        }
-        if (next.get() instanceof Next.Rest rest) {
-            return rest(rest, false);
-        }
-        return next.get() instanceof Next.Fail failed ? fail(failed.result()) : end(((Next.End) next.get()).result());
-    }
-
-    /** Ends one-shot mode; periodic mode tries again in the next round. */
-    private Behavior<Command> fail(RunResult failure) {
-        if (!run.isPeriodic()) {
-            return end(failure);
-        }
-        Duration pause = hooks.orHeartbeat(run.pacing().afterFailure());
-        run.narrator().failed(failure.message(), pause, run.now());
-        return rest(new Next.Rest(failure.message(), false, pause), true);
-    }
-
-    private Behavior<Command> rest(Next.Rest rest, boolean failed) {
-        // A spot instance has two minutes left, so its notice starts the next round at once.
-        Duration pause = noticedMeanwhile ? Duration.ZERO : hooks.orHeartbeat(rest.pause());
-        converged = rest.converged();
-        services.files().unlock();
-        run.endRound(rest.result(), failed, rest.converged(), pause);
-        if (finishing) {
-            return endUnlessBusy();
-        }
-        if (pause.isZero()) {
-            return startRound();
-        }
-        timers.startSingleTimer(NextRound.class, new NextRound(), pause);
-        return this;
-    }
-
-    private Behavior<Command> onCommandEnded(CommandEnded ended) {
-        Optional<Next> next = enactor.ended(ended);
-        return next.isEmpty() && finishing ? endUnlessBusy() : goOn(next);
-    }
-
-    private Behavior<Command> onFinish(Finish finish) {
-        finishing = true;
-        timers.cancel(NextRound.class);
-        return endUnlessBusy();
-    }
-
-    private Behavior<Command> endUnlessBusy() {
-        return enactor.isBusy() ? this : end(new RunResult(ExitCode.DONE, "stopped"));
-    }
-
-    private Behavior<Command> onTimeIsUp(TimeIsUp timeIsUp) {
-        Duration timeout = run.settings().timeout();
-        if (self.isEmpty()) {
-            return end(RunResult.timedOutUnidentified(timeout));
-        }
-        Optional<Decision> decision = run.decision();
-        return end(
-                mode() == Mode.PLAN && decision.isPresent()
-                        ? RunResult.planned(decision.get())
-                        : RunResult.timedOut(timeout, decision, run.doing()));
-    }
-
-    /** Watches a child, because a run would wait for a dead one until it times out. */
-    private <T> ActorRef<T> watched(ActorRef<T> child) {
-        getContext().watch(child);
-        return child;
-    }
-
-    private Behavior<Command> onTerminated(Terminated terminated) {
-        // Observers stop after each round; the others must not.
-        return services.actors().contains(terminated.getRef())
-                ? end(RunResult.bug(terminated.getRef().path().name() + " stopped unexpectedly"))
-                : this;
-    }
-
-    private Behavior<Command> end(RunResult ending) {
-        services.files().unlock();
-        result.complete(new Outcome(ending.exitCode(), ending.message(), run.observation(), run.decision()));
-        return Behaviors.stopped();
+        Duration left = Duration.between(run.now(), deadline);
+        run.narrator().decided(decided, run.now(), run.isPeriodic() ? Optional.empty() : Optional.of(left));
+        return enactor.carryOut(decided, draft.asked());
     }
 }

@@ -7,7 +7,6 @@ import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Reason;
-import io.etcdaws.peersfile.PeersFileWriter;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,13 +18,6 @@ import java.util.Optional;
 record RunResult(ExitCode exitCode, String message) {
     static RunResult planned(Decision decision) {
         return new RunResult(ExitCode.DONE, "planned: " + decision.summary());
-    }
-
-    static RunResult of(PeersFileWriter.Result result) {
-        return switch (result.status()) {
-            case WRITTEN, UNCHANGED -> new RunResult(ExitCode.DONE, result.message());
-            case FAILED -> new RunResult(ExitCode.PEERS_FILE, result.message());
-        };
     }
 
     static RunResult of(AwsFailure failure) {

@@ -16,7 +16,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
@@ -52,8 +51,7 @@ class ObservationDraftTest {
     private final ObservationDraft draft = draft(Role.MEMBER, Memory.blank());
 
     private static ObservationDraft draft(Role role, Memory memory) {
-        return new ObservationDraft(
-                SELF, Samples.policy(role, true), Situation.blank(), Samples::endpoint, Duration.ofSeconds(5), memory);
+        return new ObservationDraft(SELF, Samples.policy(role, true), Samples::endpoint, Duration.ofSeconds(5), memory);
     }
 
     private static List<String> hosts(List<Endpoint> endpoints) {
@@ -143,14 +141,12 @@ class ObservationDraftTest {
         assertEquals(Optional.empty(), clusterSeen(draft));
     }
 
-    private static LocalFiles.Found found(DataDirectory data) {
-        return new LocalFiles.Found(data, Optional.empty(), Optional.empty(), false, Optional.empty());
+    private static Observation finish(ObservationDraft draft, Instant now) {
+        return draft.finish(now, new FakeFiles().look(), new Situation());
     }
 
     private static Optional<ClusterId> clusterSeen(ObservationDraft draft) {
-        return draft.finish(T0.plusSeconds(31), found(DataDirectory.EMPTY))
-                .continuity()
-                .clusterSeen();
+        return finish(draft, T0.plusSeconds(31)).continuity().clusterSeen();
     }
 
     @Test
@@ -175,8 +171,7 @@ class ObservationDraftTest {
         draft.scanned(GROUP, T0);
         draft.probed(address(1), serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
         assertTrue(draft.lookUpsNeeded(T0).isEmpty());
-        Sighting sighting =
-                draft.finish(T0, found(DataDirectory.EMPTY)).sightings().get(new MemberId(5));
+        Sighting sighting = finish(draft, T0).sightings().get(new MemberId(5));
         assertEquals(
                 Sighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, T0), sighting);
     }
@@ -187,9 +182,7 @@ class ObservationDraftTest {
         proxy.scanned(GROUP, T0);
         proxy.probed(address(2), serving(1, A, C));
         assertTrue(proxy.lookUpsNeeded(T0).isEmpty());
-        assertEquals(
-                Set.of(new MemberId(1)),
-                proxy.finish(T0, found(DataDirectory.UNKNOWN)).sightings().keySet());
+        assertEquals(Set.of(new MemberId(1)), finish(proxy, T0).sightings().keySet());
     }
 
     private Observation round(Memory memory, int second, @Nullable Map<InstanceId, Instance> found) {
@@ -206,7 +199,7 @@ class ObservationDraftTest {
         if (!round.lookUpsNeeded(now).isEmpty() && found != null) {
             round.lookedUp(found, Map.of(), now);
         }
-        Observation observation = round.finish(now, found(DataDirectory.EMPTY));
+        Observation observation = finish(round, now);
         last = round.memory();
         return observation;
     }
@@ -305,7 +298,7 @@ class ObservationDraftTest {
         draft.scanned(GROUP, T0.plusSeconds(seconds));
         draft.probed(address(1), new NotServing());
         draft.probed(address(2), other);
-        draft.finish(T0.plusSeconds(seconds), found(DataDirectory.EMPTY));
+        finish(draft, T0.plusSeconds(seconds));
         return draft;
     }
 

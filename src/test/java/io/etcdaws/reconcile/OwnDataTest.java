@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsFailure.Kind;
+import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.Depth;
+import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterMark;
@@ -55,7 +57,27 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
-    void anAnswerToAnEarlierScanIsNotNeededByThePeriodicModeEither() {
+    void startsIfTheMetadataTookAllOfTheThreeSeconds() {
+        spawn(Mode.ONCE);
+        clock.forward(Duration.ofSeconds(4));
+        identified();
+        assertDone();
+    }
+
+    @Test
+    void aRoundIgnoresALateAnswerToTheBriefScan() {
+        start(Mode.PERIODIC);
+        Scan brief = aws.expectMessageClass(Scan.class);
+        pass(Duration.ofSeconds(3));
+        pass(INTERVAL);
+        identified();
+        aws.expectMessageClass(Scan.class);
+        brief.replyTo().tell(new GroupScanner.Scanned(ALONE, clock.instant()));
+        assertEquals(List.of(), etcd.asked);
+    }
+
+    @Test
+    void periodicModeAlsoSettlesIfAwsRefusesToAnswer() {
         start(Mode.PERIODIC);
         scanFails(Kind.UNREACHABLE);
         assertTrue(rounds.get(0).settled());

@@ -56,6 +56,7 @@ abstract class ReconcilerFixture {
     static final Duration STABLE_MARGIN = Duration.ofSeconds(5);
     static final Duration CONFIRM_AFTER = Duration.ofSeconds(10);
     static final Duration REFUSAL_DELAY = Duration.ofSeconds(2);
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     static final int REFUSALS = 3;
     static final Duration INTERVAL = Duration.ofSeconds(30);
 
@@ -133,7 +134,7 @@ abstract class ReconcilerFixture {
                     subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
                     return Behaviors.empty();
                 },
-                new Observer.Sources(aws.ref(), etcd.client(), Duration.ofSeconds(2)),
+                new Observer.Sources(aws.ref(), etcd.client(), PROBE_TIMEOUT),
                 self -> Behaviors.receiveMessage(message -> {
                     if (breakingChanger) {
                         throw new IllegalStateException("unforeseen");
