@@ -58,22 +58,6 @@ public record Continuity(
         learnersIdleSince = Map.copyOf(learnersIdleSince);
     }
 
-    /** The same with the latest termination notice. */
-    public Continuity withNotice(Optional<Notice> heard, Instant at, boolean transferred) {
-        return new Continuity(
-                settled,
-                clusterSeen,
-                heard,
-                at,
-                lost,
-                learnersIdleSince,
-                overdue,
-                unmarkedSince,
-                markRefused,
-                lifecycleHandled,
-                transferred);
-    }
-
     /** For a first round. */
     public static Continuity none() {
         return NONE;

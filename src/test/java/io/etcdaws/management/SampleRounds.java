@@ -4,6 +4,7 @@ import static io.etcdaws.Samples.CLUSTER;
 import static io.etcdaws.Samples.SELF;
 import static io.etcdaws.Samples.T0;
 import static io.etcdaws.Samples.address;
+import static java.util.Optional.empty;
 
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome;
@@ -59,7 +60,7 @@ final class SampleRounds {
 
     /** The audit record of an attempt to remove member 3. */
     static Audit audit(ChangeOutcome outcome) {
-        ClusterView view = new ClusterView(CLUSTER, MEMBERS, Optional.empty(), Map.of(), Set.of());
+        ClusterView view = new ClusterView(CLUSTER, MEMBERS, empty(), Map.of(), Set.of());
         Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance is terminated", List.of());
         return new Audit(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
     }
@@ -77,7 +78,7 @@ final class SampleRounds {
     }
 
     static Observation inLifecycle(String lifecycle) {
-        return observation(lifecycle, Optional.empty(), PEERS);
+        return observation(lifecycle, empty(), PEERS);
     }
 
     static Observation withNotice(Notice.Kind kind, String detail) {
@@ -86,7 +87,7 @@ final class SampleRounds {
 
     /** The peers are at 10.0.0.1, 10.0.0.2 and so on. */
     static Observation withPeers(PeerState... peers) {
-        return observation("InService", Optional.empty(), List.of(peers));
+        return observation("InService", empty(), List.of(peers));
     }
 
     private static Observation observation(String lifecycle, Optional<Notice> notice, List<PeerState> states) {
@@ -95,8 +96,10 @@ final class SampleRounds {
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
         Group group = new Group("etcd", 3, instances, Optional.of(ClusterMark.of(CLUSTER)));
+        Continuity known =
+                new Continuity(false, empty(), notice, T0, Map.of(), Map.of(), empty(), empty(), false, false, false);
         return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)
-                .with(Continuity.none().withNotice(notice, T0, false));
+                .with(known);
     }
 
     static Reason reason(Rule rule) {
@@ -114,7 +117,7 @@ final class SampleRounds {
 
     /** A round that failed because AWS did not answer. */
     static Round failed(long number) {
-        return round(number, Optional.empty(), Optional.empty());
+        return round(number, empty(), empty());
     }
 
     static Round round(Observation seen, Decision decided, Condition... conditions) {

@@ -10,14 +10,14 @@ import java.util.Optional;
 
 /** A machine's disk. */
 final class FakeFiles implements LocalFiles {
-    volatile DataDirectory data = DataDirectory.UNKNOWN;
-    volatile Optional<String> peersFile = Optional.empty();
-    volatile Optional<InstanceId> machine = Optional.empty();
-    volatile boolean etcdEndedEarly;
-    volatile Optional<Condition> expiring = Optional.empty();
-    volatile Optional<String> unusable = Optional.empty();
-    volatile boolean unforeseen;
-    volatile boolean lockedByAnother;
+    DataDirectory data = DataDirectory.UNKNOWN;
+    Optional<String> peersFile = Optional.empty();
+    Optional<InstanceId> machine = Optional.empty();
+    boolean etcdEndedEarly;
+    Optional<Condition> expiring = Optional.empty();
+    Optional<String> unusable = Optional.empty();
+    boolean unforeseen;
+    boolean lockedByAnother;
     final List<String> done = new ArrayList<>();
 
     @Override
@@ -45,29 +45,25 @@ final class FakeFiles implements LocalFiles {
     public void unlock() {}
 
     @Override
-    public synchronized void claim(InstanceId instance) {
+    public void claim(InstanceId instance) {
         done.add("claimed for " + instance);
     }
 
     @Override
-    public synchronized void allowStart() {
+    public void allowStart() {
         done.add("start allowed");
     }
 
     @Override
-    public synchronized boolean endEtcd() {
+    public boolean endEtcd() {
         done.add("etcd ended");
         return true;
     }
 
     @Override
-    public synchronized String setAside() {
+    public String setAside() {
         done.add("set aside");
         data = DataDirectory.EMPTY;
         return "/var/lib/etcd/member.old";
-    }
-
-    synchronized List<String> done() {
-        return List.copyOf(done);
     }
 }

@@ -17,8 +17,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Peers that support only probes. The test decides when they answer. Not thread-safe. */
 final class FakePeers {
-    private final Map<Address, PeerState> states = new HashMap<>();
-    private final Map<Address, CompletableFuture<PeerState>> waiting = new HashMap<>();
+    private final Map<Address, CompletableFuture<PeerState>> answers = new HashMap<>();
 
     /** Whether probes fail, against their contract: the first throws, and later ones fail asynchronously. */
     boolean breaks;
@@ -32,25 +31,19 @@ final class FakePeers {
                     if (call.getName().equals("recheck")) {
                         return recheck((Endpoint) arguments[0], (PeerState) arguments[1]);
                     }
-                    assertEquals("probe", call.getName(), "who observes asks for nothing but probes");
+                    assertEquals("probe", call.getName(), "an observer only sends probes");
                     return probe((Endpoint) arguments[0]);
                 });
     }
 
     /** Sets the peer's answer to any pending probe and to all later ones. */
     void answer(int number, PeerState state) {
-        Address address = Samples.address(number);
-        states.put(address, state);
-        CompletableFuture<PeerState> asking = waiting.remove(address);
-        if (asking != null) {
-            asking.complete(state);
-        }
+        answerOf(Samples.address(number)).obtrudeValue(state);
     }
 
     /** The worst case: the status of a peer that still serves hides every change. */
     private CompletionStage<PeerState> recheck(Endpoint peer, PeerState before) {
-        PeerState state = states.get(peer.address());
-        return CompletableFuture.completedFuture(state instanceof PeerState.Serving ? before : state);
+        return answerOf(peer.address()).thenApply(state -> state instanceof PeerState.Serving ? before : state);
     }
 
     private CompletionStage<PeerState> probe(Endpoint peer) {
@@ -58,15 +51,13 @@ final class FakePeers {
         if (breaks && asked.size() == 1) {
             throw new IllegalStateException("unforeseen");
         }
-        CompletableFuture<PeerState> answer = new CompletableFuture<>();
-        PeerState state = states.get(peer.address());
         if (breaks) {
-            answer.completeExceptionally(new IllegalStateException("unforeseen"));
-        } else if (state == null) {
-            waiting.put(peer.address(), answer);
-        } else {
-            answer.complete(state);
+            return CompletableFuture.failedFuture(new IllegalStateException("unforeseen"));
         }
-        return answer;
+        return answerOf(peer.address());
+    }
+
+    private CompletableFuture<PeerState> answerOf(Address peer) {
+        return answers.computeIfAbsent(peer, unanswered -> new CompletableFuture<>());
     }
 }

@@ -1,18 +1,17 @@
 package io.etcdaws.reconcile;
 
 import static io.etcdaws.Samples.T0;
+import static io.etcdaws.Samples.group;
+import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.Sighting;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,35 +21,17 @@ import org.junit.jupiter.api.Test;
 /** Tests how long a state counts as unchanged. {@link ObservationDraftTest} covers how sightings are counted. */
 class MemoryTest {
     private static final MemberId MEMBER = new MemberId(3);
+    private static final Instance FIRST = instance(1);
+    private static final Group ONE = group(FIRST);
 
     private static Instant at(int seconds) {
         return T0.plusSeconds(seconds);
     }
 
-    private static Group group(String... addresses) {
-        List<Instance> instances = new ArrayList<>();
-        for (String address : addresses) {
-            instances.add(new Instance(
-                    new InstanceId("i-0000000" + instances.size()),
-                    Optional.of(new LifecycleState("InService")),
-                    InstanceState.RUNNING,
-                    Optional.of(address).filter(text -> !text.isEmpty()).map(Address::parse),
-                    Set.of(),
-                    "a"));
-        }
-        return new Group("etcd", instances.size(), instances, Optional.empty());
-    }
-
     @Test
     void anAnswerThatLacksALeavingInstanceIsAChange() {
-        Instance leaving = new Instance(
-                new InstanceId("i-0000000f"),
-                Optional.of(new LifecycleState("Terminating:Wait")),
-                InstanceState.RUNNING,
-                Optional.empty(),
-                Set.of(),
-                "a");
-        Memory memory = Memory.blank().withScan(new Group("etcd", 0, List.of(leaving), Optional.empty()), at(0));
+        Instance leaving = instance("i-0000000f", "10.0.0.6", "Terminating:Wait", InstanceState.RUNNING);
+        Memory memory = Memory.blank().withScan(group(leaving), at(0));
 
         assertEquals(at(9), memory.withScan(group(), at(9)).groupSince());
     }
@@ -59,7 +40,7 @@ class MemoryTest {
     void countsTheScansThatShowTheSameGroupEachOnce() {
         Memory memory = Memory.blank();
         for (int second : List.of(0, 3, 3, 6)) {
-            memory = memory.withScan(group("10.0.0.1"), at(second));
+            memory = memory.withScan(ONE, at(second));
         }
         assertEquals(at(0), memory.groupSince());
         assertEquals(3, memory.groupScans());
@@ -69,14 +50,9 @@ class MemoryTest {
     @Test
     void startsAgainWhenAnInstanceComesOrGoesOrGetsItsAddress() {
         Memory memory = Memory.blank();
+        var noAddress = new Instance(FIRST.id(), FIRST.lifecycle(), FIRST.state(), Optional.empty(), Set.of(), "a");
         int second = 0;
-        for (Group group : List.of(
-                group(""),
-                group("10.0.0.1"),
-                group("10.0.0.1", "10.0.0.2"),
-                group("10.0.0.1"),
-                group(),
-                group("10.0.0.1"))) {
+        for (Group group : List.of(group(noAddress), ONE, group(FIRST, instance(2)), ONE, group(), ONE)) {
             second += 3;
             memory = memory.withScan(group, at(second));
             assertEquals(at(second), memory.groupSince());

@@ -2,7 +2,6 @@ package io.etcdaws.reconcile;
 
 import static io.etcdaws.Samples.T0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -33,26 +32,26 @@ class NarratorTest {
     private static final String KEPT = "decided to keep the peers file: there are data (rule start-with-own-data)";
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(Narrator.class);
-    private final ListAppender<ILoggingEvent> told = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Narrator narrator = new Narrator(Mode.ONCE);
 
     @BeforeEach
     void listen() {
-        told.start();
-        logger.addAppender(told);
+        logged.start();
+        logger.addAppender(logged);
         logger.setLevel(Level.INFO);
     }
 
     @AfterEach
     void stopListening() {
-        logger.detachAppender(told);
+        logger.detachAppender(logged);
         logger.setLevel(null);
     }
 
-    private void assertTold(String... lines) {
+    private void assertLogged(String... lines) {
         assertEquals(
                 List.of(lines),
-                told.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+                logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 
     private void decided(Decision decision, int second) {
@@ -67,9 +66,9 @@ class NarratorTest {
     void aDecisionThatIsMadeAgainIsReportedFromTimeToTime() {
         decided(new KeepPeersFile(REASON), 0);
         decided(new KeepPeersFile(REASON), 9);
-        assertTold(KEPT);
+        assertLogged(KEPT);
         decided(new KeepPeersFile(REASON), 10);
-        assertTold(KEPT, KEPT);
+        assertLogged(KEPT, KEPT);
     }
 
     @Test
@@ -77,13 +76,13 @@ class NarratorTest {
         String line = "waiting up to 60 s for 3 more seconds: there are data (rule start-with-own-data)";
         decided(waitFor("3 more seconds"), 0);
         decided(waitFor("2 more seconds"), 1);
-        assertTold(line);
+        assertLogged(line);
     }
 
     @Test
     void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
         for (String error : List.of("no route to host", "timed out")) {
-            told.list.clear();
+            logged.list.clear();
             narrator.observed(Samples.observation(
                     T0,
                     Samples.SELF,
@@ -91,7 +90,7 @@ class NarratorTest {
                     DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
                     Map.of(Samples.address(2), new PeerState.Silent(error))));
         }
-        assertTold();
+        assertLogged();
     }
 
     @Test
@@ -99,7 +98,7 @@ class NarratorTest {
         decided(new KeepPeersFile(REASON), 0);
         decided(waitFor("more"), 1);
         decided(new KeepPeersFile(REASON), 2);
-        assertEquals(3, told.list.size());
+        assertEquals(3, logged.list.size());
     }
 
     @Test
@@ -108,17 +107,15 @@ class NarratorTest {
             decided(new KeepPeersFile(REASON), second);
             narrator.blocked("somebody else is at it", T0.plusSeconds(second));
         }
-        assertTold(KEPT, "somebody else is at it");
+        assertLogged(KEPT, "somebody else is at it");
         narrator.blocked("somebody else is at it", T0.plusSeconds(10));
         narrator.blocked("it is too late", T0.plusSeconds(11));
-        assertTold(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
+        assertLogged(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
     }
 
     @Test
     void logsTheFixForAnEndlessWait() {
         narrator.decided(new Wait("quorum", Until.SAFE, "bring back the others", REASON), T0, Optional.empty());
-        assertTrue(
-                told.list.get(0).getFormattedMessage().endsWith(". To fix: bring back the others"),
-                told.list.get(0).getFormattedMessage());
+        assertLogged("waiting for quorum: there are data (rule start-with-own-data). To fix: bring back the others");
     }
 }

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObservationDraftTest {
     private static final Group GROUP = group(instance(1), instance(2));
 
+    private Memory memory = Memory.blank();
     private final ObservationDraft draft = draft(Role.MEMBER, Memory.blank());
 
     private static ObservationDraft draft(Role role, Memory memory) {
@@ -91,12 +92,8 @@ class ObservationDraftTest {
 
     @Test
     void asksEveryUrlOfAMember() {
-        Member two = new Member(
-                new MemberId(3),
-                "i-0000000c",
-                List.of(PeerUrl.parse("http://10.0.0.3:2380"), PeerUrl.parse("http://etcd-c.example:2380")),
-                List.of(),
-                false);
+        var urls = List.of(PeerUrl.parse("http://10.0.0.3:2380"), PeerUrl.parse("http://etcd-c.example:2380"));
+        Member two = new Member(C.id(), C.name(), urls, List.of(), false);
         draft.scanned(GROUP, T0);
         assertEquals(List.of("10.0.0.3", "etcd-c.example"), hosts(draft.probed(address(1), serving(1, A, two))));
     }
@@ -115,8 +112,7 @@ class ObservationDraftTest {
         assertEquals("http://10.0.0.3:2379", outside(clientUrl).clientUrl());
     }
 
-    private static Endpoint outside(String... clientUrls) {
-        ObservationDraft draft = draft(Role.MEMBER, Memory.blank());
+    private Endpoint outside(String... clientUrls) {
         draft.scanned(GROUP, T0);
         return draft.probed(address(1), serving(1, A, member(3, "i-0000000c", "http://10.0.0.3:2380", clientUrls)))
                 .get(0);
@@ -124,29 +120,20 @@ class ObservationDraftTest {
 
     @Test
     void aClusterThatServedInTheGroupIsNotForgotten() {
-        draft.scanned(GROUP, T0);
-        draft.probed(address(1), serving(1, A));
-        assertEquals(Optional.of(new ClusterId(0xc1)), clusterSeen(draft));
-
-        ObservationDraft next = draft(Role.MEMBER, draft.memory());
-        next.scanned(GROUP, T0.plusSeconds(30));
-        next.probed(address(1), new NotServing());
-        assertEquals(Optional.of(new ClusterId(0xc1)), clusterSeen(next));
+        Optional<ClusterId> cluster = Optional.of(Samples.CLUSTER);
+        assertEquals(cluster, round(0, Map.of(), serving(1, A)).continuity().clusterSeen());
+        assertEquals(cluster, round(30, Map.of(), new NotServing()).continuity().clusterSeen());
     }
 
     @Test
     void aClusterElsewhereDoesNotBelongToTheGroup() {
         draft.scanned(GROUP, T0);
         draft.probed(address(3), serving(1, A));
-        assertEquals(Optional.empty(), clusterSeen(draft));
+        assertEquals(Optional.empty(), finish(draft, T0).continuity().clusterSeen());
     }
 
     private static Observation finish(ObservationDraft draft, Instant now) {
         return draft.finish(now, new FakeFiles().look(), new Situation());
-    }
-
-    private static Optional<ClusterId> clusterSeen(ObservationDraft draft) {
-        return finish(draft, T0.plusSeconds(31)).continuity().clusterSeen();
     }
 
     @Test
@@ -185,82 +172,63 @@ class ObservationDraftTest {
         assertEquals(Set.of(new MemberId(1)), finish(proxy, T0).sightings().keySet());
     }
 
-    private Observation round(Memory memory, int second, @Nullable Map<InstanceId, Instance> found) {
-        return round(memory, second, found, new Silent("no answer"));
-    }
-
-    private Observation round(Memory memory, int second, @Nullable Map<InstanceId, Instance> found, PeerState third) {
+    /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
+    private Observation round(int second, @Nullable Map<InstanceId, Instance> found, PeerState... peers) {
         ObservationDraft round = draft(Role.MEMBER, memory);
         Instant now = T0.plusSeconds(second);
         round.scanned(GROUP, now);
-        round.probed(address(1), serving(1, A, C));
-        round.probed(address(2), new NotServing());
-        round.probed(address(3), third);
+        for (int i = 0; i < peers.length; i++) {
+            round.probed(address(i + 1), peers[i]);
+        }
         if (!round.lookUpsNeeded(now).isEmpty() && found != null) {
             round.lookedUp(found, Map.of(), now);
         }
         Observation observation = finish(round, now);
-        last = round.memory();
+        memory = round.memory();
         return observation;
     }
 
-    private Memory last = Memory.blank();
+    private @Nullable Sighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {
+        Observation seen = round(second, found, serving(1, A, C), new NotServing(), new Silent("no answer"));
+        return seen.sightings().get(C.id());
+    }
 
-    private @Nullable Sighting sightingOfC(Observation observation) {
-        return observation.sightings().get(new MemberId(3));
+    private static Sighting notFound(int since, int lastRead, int reads) {
+        Optional<InstanceId> id = Optional.of(instance(3).id());
+        return new Sighting(id, InstanceState.NOT_FOUND, false, T0.plusSeconds(since), T0.plusSeconds(lastRead), reads);
+    }
+
+    private long secondsGone(int second) {
+        return Objects.requireNonNull(sightingOfC(second, Map.of())).lasting().toSeconds();
     }
 
     @Test
-    void whatEc2DoesNotKnowIsNotFound() {
-        round(Memory.blank(), 0, Map.of());
-        round(last, 6, Map.of());
-        assertEquals(
-                new Sighting(
-                        Optional.of(new InstanceId("i-0000000c")),
-                        InstanceState.NOT_FOUND,
-                        false,
-                        T0,
-                        T0.plusSeconds(6),
-                        2),
-                sightingOfC(round(last, 9, Map.of())));
-    }
-
-    @Test
-    void aFreshLookUpIsNotRepeatedNorCountedTwice() {
-        round(Memory.blank(), 0, Map.of());
-        assertEquals(
-                Sighting.once(Optional.of(new InstanceId("i-0000000c")), InstanceState.NOT_FOUND, false, T0),
-                sightingOfC(round(last, 4, Map.of())));
+    void whatEc2DoesNotKnowIsNotFoundAndAFreshLookUpCountsOnce() {
+        sightingOfC(0, Map.of());
+        assertEquals(notFound(0, 0, 1), sightingOfC(4, Map.of()));
+        sightingOfC(6, Map.of());
+        assertEquals(notFound(0, 6, 2), sightingOfC(9, Map.of()));
     }
 
     @Test
     void theTimeSinceTheLastLookUpDoesNotCount() {
-        round(Memory.blank(), 0, Map.of());
-        round(last, 8, Map.of());
-        assertEquals(Duration.ofSeconds(8), lasting(round(last, 10, Map.of())));
-        round(Memory.blank(), 0, Map.of());
-        assertEquals(Duration.ofSeconds(10), lasting(round(last, 10, Map.of())));
+        assertEquals(0, secondsGone(0));
+        assertEquals(8, secondsGone(8));
+        assertEquals(8, secondsGone(10));
     }
 
     @Test
     void aProofBeginsWhenTheMemberNoLongerServes() {
-        round(Memory.blank(), 0, Map.of(), serving(3, A, C));
-        assertEquals(Duration.ZERO, lasting(round(last, 30, Map.of())));
-        assertEquals(Duration.ofSeconds(9), lasting(round(last, 39, Map.of())));
-    }
-
-    private Duration lasting(Observation observation) {
-        return Objects.requireNonNull(sightingOfC(observation)).lasting();
+        round(0, Map.of(), serving(1, A, C), new NotServing(), serving(3, A, C));
+        assertEquals(0, secondsGone(30));
+        assertEquals(9, secondsGone(39));
     }
 
     @Test
     void aLookUpThatFailedSaysNothing() {
-        assertNull(sightingOfC(round(Memory.blank(), 0, null)));
-        round(last, 6, Map.of());
-        assertEquals(
-                Sighting.once(
-                        Optional.of(new InstanceId("i-0000000c")), InstanceState.NOT_FOUND, false, T0.plusSeconds(6)),
-                sightingOfC(round(last, 12, null)));
+        assertNull(sightingOfC(0, null));
+        sightingOfC(6, Map.of());
+        assertEquals(notFound(6, 6, 1), sightingOfC(12, null));
     }
 
     @Test
@@ -268,42 +236,28 @@ class ObservationDraftTest {
         Instance detached = instance("i-0000000c", "10.0.0.3", "", InstanceState.RUNNING);
         assertEquals(
                 Sighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, T0),
-                sightingOfC(round(Memory.blank(), 0, Map.of(detached.id(), detached))));
+                sightingOfC(0, Map.of(detached.id(), detached)));
     }
 
     @Test
     void theObservationHoldsAllThatWasSeen() {
-        Observation observation = round(Memory.blank(), 0, Map.of());
-        assertEquals(
-                Set.of(address(1), address(2), address(3)), observation.peers().keySet());
-        assertEquals(GROUP, observation.group());
+        Observation seen = round(0, Map.of(), serving(1, A, C), new NotServing(), new Silent("no answer"));
+        assertEquals(Set.of(address(1), address(2), address(3)), seen.peers().keySet());
+        assertEquals(GROUP, seen.group());
     }
 
     @Test
     void theGroupIsStableAsLongAsItIsTheSameAndNoEtcdRunsInIt() {
-        Memory first = seeing(Memory.blank(), 0, new NotServing()).memory();
-        ObservationDraft second = seeing(first, 3, new NotServing());
-        assertEquals(Duration.ofSeconds(3), stableFor(second));
-
-        ObservationDraft silent = seeing(second.memory(), 6, new Silent("no answer"));
-        assertEquals(Duration.ZERO, stableFor(silent));
-        ObservationDraft booted = seeing(silent.memory(), 9, new NotServing());
-        assertEquals(Duration.ZERO, stableFor(booted));
-        assertEquals(Duration.ofSeconds(3), stableFor(seeing(booted.memory(), 12, new NotServing())));
+        assertEquals(0, secondsStable(0, new NotServing()));
+        assertEquals(1, memory.groupScans());
+        assertEquals(3, secondsStable(3, new NotServing()));
+        assertEquals(0, secondsStable(6, new Silent("no answer")));
+        assertEquals(0, secondsStable(9, new NotServing()));
+        assertEquals(3, secondsStable(12, new NotServing()));
     }
 
-    /** A finished round that saw the group's other instance in this state. */
-    private static ObservationDraft seeing(Memory memory, int seconds, PeerState other) {
-        ObservationDraft draft = draft(Role.MEMBER, memory);
-        draft.scanned(GROUP, T0.plusSeconds(seconds));
-        draft.probed(address(1), new NotServing());
-        draft.probed(address(2), other);
-        finish(draft, T0.plusSeconds(seconds));
-        return draft;
-    }
-
-    private static Duration stableFor(ObservationDraft ended) {
-        Memory memory = ended.memory();
-        return Duration.between(memory.groupSince(), memory.groupScannedAt());
+    private long secondsStable(int second, PeerState otherInstance) {
+        round(second, Map.of(), new NotServing(), otherInstance);
+        return Duration.between(memory.groupSince(), memory.groupScannedAt()).toSeconds();
     }
 }

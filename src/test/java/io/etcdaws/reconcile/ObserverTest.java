@@ -41,7 +41,7 @@ class ObserverTest extends ReconcilerFixture {
     /** Also asserts that nothing else was asked of AWS. */
     private Observation observed() {
         aws.expectNoMessage(Duration.ZERO);
-        return ended(ExitCode.DONE, "planned").observation().orElseThrow();
+        return assertEnded(ExitCode.DONE, "planned").observation().orElseThrow();
     }
 
     @Test
@@ -50,7 +50,7 @@ class ObserverTest extends ReconcilerFixture {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(SELF, scan.node());
         scan.replyTo().tell(new GroupScanner.ScanFailed(AwsFailures.of(Kind.DENIED, "not allowed")));
-        ended(ExitCode.AWS, "not allowed");
+        assertEnded(ExitCode.AWS, "not allowed");
         assertEquals(List.of(), etcd.asked);
     }
 
@@ -113,7 +113,7 @@ class ObserverTest extends ReconcilerFixture {
         start(Mode.PLAN, PAIR);
         AwsFailure failure = AwsFailures.of(Kind.UNREACHABLE, "no answer");
         aws.expectMessageClass(LookUp.class).replyTo().tell(new GroupScanner.LookUpFailed(failure));
-        ended(ExitCode.AWS, "no answer");
+        assertEnded(ExitCode.AWS, "no answer");
     }
 
     @Test

@@ -36,8 +36,7 @@ final class OwnDataTest extends ReconcilerFixture {
 
     @Test
     void startsWithoutAskingAnyMember() {
-        start();
-        scanned(marked("c1"), Depth.BRIEF);
+        startWithMark("c1");
         assertDone();
     }
 
@@ -86,8 +85,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void writesAFileThatFitsIfTheAddressHasChanged() {
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("10.0.0.1", "10.0.0.99"));
-        start();
-        scanned(marked("c1"), Depth.BRIEF);
+        startWithMark("c1");
         PeersFileWriter.Write write = writer.expectMessageClass(PeersFileWriter.Write.class);
         assertEquals(
                 "i-0000000a=http://10.0.0.1:2380",
@@ -99,26 +97,22 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void refusesACopyOfAnotherNodesData() {
         files.data = OWN.writtenOn(new InstanceId("i-0000000f"));
-        start();
-        scanned(marked("c1"), Depth.BRIEF);
-        assertEquals(ExitCode.REFUSED, outcomes.get(0).exitCode());
-        assertTrue(outcomes.get(0).message().contains("copied from instance i-0000000f"));
-        assertEquals(List.of(), files.done());
+        startWithMark("c1");
+        assertEnded(ExitCode.REFUSED, "copied from instance i-0000000f");
+        assertEquals(List.of(), files.done);
     }
 
     @Test
     void asksTheMembersIfNothingOnTheDiskSaysWhoseDataItIs() {
         files.data = OWN;
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("i-0000000a", "i-0000000f"));
-        start();
-        scanned(marked("c1"), Depth.BRIEF);
+        startWithMark("c1");
         metadata.expectMessageClass(MetadataReader.Read.class);
     }
 
     @Test
     void asksThePeersIfTheMarkSaysThatItsClusterWasReplaced() {
-        start();
-        scanned(marked("c2 replaces c1"), Depth.BRIEF);
+        startWithMark("c2 replaces c1");
         identified();
         scanFails(Kind.UNREACHABLE);
         assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
@@ -127,8 +121,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void asksThePeersAfterAnEarlyExitButStillStartsWithoutAws() {
         files.etcdEndedEarly = true;
-        start();
-        scanned(marked("c1"), Depth.BRIEF);
+        startWithMark("c1");
         identified();
         scanFails(Kind.UNREACHABLE);
         assertDone();
@@ -145,12 +138,13 @@ final class OwnDataTest extends ReconcilerFixture {
         scanned(ALONE);
     }
 
-    private static Group marked(String mark) {
-        return new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterMark.parse(mark)));
+    private void startWithMark(String mark) {
+        start();
+        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterMark.parse(mark))), Depth.BRIEF);
     }
 
     private void assertDone() {
         assertEquals(ExitCode.DONE, outcomes.get(0).exitCode());
-        assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done());
+        assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
     }
 }

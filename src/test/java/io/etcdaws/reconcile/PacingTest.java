@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PacingTest {
@@ -29,17 +31,17 @@ class PacingTest {
         return new Pacing(settings(mode, interval), pause -> pause, START);
     }
 
+    private static Duration twentieth(Supplier<Duration> pauses) {
+        return Stream.generate(pauses).limit(20).toList().get(19);
+    }
+
     private final Pacing pacing = pacing(Mode.PERIODIC, INTERVAL);
 
     @Test
     void aNodeWhoseEtcdStartsWithTheFileLooksSoonAndThenLessOften() {
         assertEquals(Duration.ofMillis(500), pacing.settling());
         assertEquals(Duration.ofMillis(750), pacing.whileWaiting(true, START));
-        Duration last = Duration.ZERO;
-        for (int round = 0; round < 20; round++) {
-            last = pacing.settling();
-        }
-        assertEquals(INTERVAL, last);
+        assertEquals(INTERVAL, twentieth(pacing::settling));
         assertEquals(
                 Duration.ofMillis(200),
                 pacing(Mode.PERIODIC, Duration.ofMillis(200)).settling());
@@ -62,11 +64,7 @@ class PacingTest {
     void failuresAreTriedAgainAfterPausesThatGrowUpToAFewIntervals() {
         assertEquals(Duration.ofSeconds(2), pacing.afterFailure());
         assertEquals(Duration.ofSeconds(3), pacing.afterFailure());
-        Duration last = Duration.ZERO;
-        for (int failure = 0; failure < 20; failure++) {
-            last = pacing.afterFailure();
-        }
-        assertEquals(INTERVAL.multipliedBy(4), last);
+        assertEquals(INTERVAL.multipliedBy(4), twentieth(pacing::afterFailure));
     }
 
     @Test

@@ -16,13 +16,13 @@ import io.etcdaws.aws.AwsFailures;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.LookedUp;
-import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Conditions;
 import io.etcdaws.membership.DataDirectory;
+import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Group;
@@ -39,9 +39,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that periodic mode keeps running rounds, even after failures. */
@@ -64,23 +64,23 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     /** All three serve, and this node leads. */
-    private void allServe() {
+    @BeforeEach
+    void allServe() {
         etcd.answer(1, serving(1, A, B, C));
         etcd.answer(2, serving(2, A, B, C));
         etcd.answer(3, serving(3, A, B, C));
     }
 
-    private void fileIsRight() {
-        told(State.NEW).replyTo().tell(UNCHANGED);
+    private void fileIsUnchanged() {
+        expectWrite(State.NEW).replyTo().tell(UNCHANGED);
     }
 
     /** Runs two rounds: the first puts the peers file in place, and the second needs no change. */
     private ActorRef<Reconciler.Command> converged() {
-        allServe();
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
-        fileIsRight();
+        fileIsUnchanged();
         scannedLater(THREE_MARKED);
-        fileIsRight();
+        fileIsUnchanged();
         assertTrue(last().converged(), last().toString());
         return reconciler;
     }
@@ -91,14 +91,12 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     @Test
     void writesThePeersFileBeforeItAppliesPeriodicRules() {
-        allServe();
         start(Mode.PERIODIC, THREE_MARKED);
-        fileIsRight();
+        fileIsUnchanged();
         assertTrue(last().settled());
         assertFalse(last().converged());
-        rests(PAUSES.get(PAUSES.size() - 1));
-        scanned(THREE_MARKED);
-        fileIsRight();
+        scannedAfter(PAUSES.get(PAUSES.size() - 1), THREE_MARKED);
+        fileIsUnchanged();
         assertTrue(last().decision().orElseThrow() instanceof Converged);
     }
 
@@ -108,7 +106,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         pass(INTERVAL);
         scanned(THREE_MARKED, Depth.LIGHT);
         etcd.answer(3, new NotServing());
-        fileIsRight();
+        fileIsUnchanged();
         pass(INTERVAL);
         scanned(THREE_MARKED, Depth.LIGHT);
         scanned(THREE_MARKED, Depth.LIGHT); // The missing status requires full probes.
@@ -122,13 +120,12 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         etcd.answer(3, new NotServing());
         scannedLater(THIRD_TERMINATED);
-        var apply = applied();
+        var apply = expectCheckAndChange();
         assertEquals(new Remove(C), apply.change());
         etcd.answer(1, serving(1, A, B));
         etcd.answer(2, serving(2, A, B));
         clock.setMachine(Duration.ofDays(365));
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
-        pass(Duration.ZERO);
         scanned(marked(PAIR));
         assertEquals(1, audits.size());
         Audit audit = audits.get(0);
@@ -145,13 +142,13 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         scanFails(Kind.THROTTLED);
         assertTrue(last().failed());
         assertTrue(last().result().contains("THROTTLED"));
-        rests(Duration.ofSeconds(2));
+        expectPause(Duration.ofSeconds(2));
         scanFails(Kind.UNREACHABLE);
-        rests(Duration.ofSeconds(3));
+        expectPause(Duration.ofSeconds(3));
         scanned(THREE_MARKED, Depth.FULL);
-        fileIsRight();
+        fileIsUnchanged();
         assertTrue(last().converged());
-        rests(INTERVAL);
+        expectPause(INTERVAL);
     }
 
     @Test
@@ -166,9 +163,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void metadataThatCannotBeReadAreReadAgain() {
         spawn(Mode.PERIODIC);
-        metadata.expectMessageClass(MetadataReader.Read.class)
-                .replyTo()
-                .tell(new MetadataReader.MetadataFailed("no token"));
+        metadataFails();
         pass(Duration.ofSeconds(2));
         identified();
         scanned(THREE_MARKED);
@@ -199,18 +194,16 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     @Test
     void aPeersFileThatCannotBeWrittenIsTriedAgain() {
-        allServe();
         start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(DISK_FULL);
+        expectWrite(State.NEW).replyTo().tell(DISK_FULL);
         assertFalse(last().settled());
-        rests(Duration.ofSeconds(2));
-        scanned(THREE_MARKED);
-        fileIsRight();
+        scannedAfter(Duration.ofSeconds(2), THREE_MARKED);
+        fileIsUnchanged();
         assertTrue(last().settled());
     }
 
     @Test
-    void aRefusalIsNoEnd() {
+    void keepsRunningAfterRefusals() {
         converged();
         etcd.answer(3, new NotServing());
         scannedLater(THIRD_TERMINATED);
@@ -224,35 +217,34 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     /** etcd starts right after its peers file is written. That must not be mistaken for data loss. */
     @Test
     void anEtcdThatStartsDuringTheRoundHasNotLostItsData() {
-        allServe();
         etcd.answer(1, new NotServing());
         files.data = DataDirectory.EMPTY;
         start(Mode.PERIODIC);
         files.data = DataDirectory.UNIDENTIFIED;
         scanned(THREE_MARKED);
-        fileIsRight();
+        fileIsUnchanged();
         changer.expectNoMessage(Duration.ZERO);
     }
 
     @Test
     void aNoticeStartsARoundAtOnce() {
         converged();
-        isInterrupted();
+        noticed(Notice.Kind.INTERRUPTED);
         pass(Duration.ZERO);
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), askedFor().change());
+        assertEquals(new Remove(A), expectChange().change());
     }
 
     @Test
     void aNoticeDuringAnObservationCountsAtOnce() {
         converged();
         pass(INTERVAL);
-        isInterrupted();
+        noticed(Notice.Kind.INTERRUPTED);
         scanned(THREE_MARKED);
         assertEquals(2, rounds.size());
         changer.expectNoMessage(Duration.ZERO); // A status is not enough for a change.
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), askedFor().change());
+        assertEquals(new Remove(A), expectChange().change());
     }
 
     @Test
@@ -261,7 +253,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         etcd.asked.clear();
         for (int round = 0; round < 10; round++) {
             scannedLater(THREE_MARKED);
-            fileIsRight();
+            fileIsUnchanged();
         }
         assertEquals(10 + 2, etcd.asked.size());
     }
@@ -276,32 +268,40 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         assertEquals(1 + 3, etcd.asked.size());
     }
 
-    private void isInterrupted() {
-        Objects.requireNonNull(notices)
-                .tell(new NoticeWatcher.Noticed(
-                        Optional.of(new Notice(Notice.Kind.INTERRUPTED, "EC2 will terminate this spot instance"))));
+    private void noticed(Notice.Kind kind) {
+        notices.tell(new NoticeWatcher.Noticed(Optional.of(new Notice(kind, "a notice"))));
+    }
+
+    private void assertWaitsToLeave() {
+        Decision decision = last().decision().orElseThrow();
+        assertEquals(Rule.LEAVE_CLUSTER, decision.reason().rule());
+        changer.expectNoMessage(Duration.ZERO);
+    }
+
+    private void assertFailsWithoutAws() {
+        scanFails(Kind.UNREACHABLE);
+        assertTrue(last().failed());
+        changer.expectNoMessage(Duration.ZERO);
     }
 
     @Test
     void anInterruptedSpotInstanceLeavesWithoutAws() {
         converged();
-        isInterrupted();
+        noticed(Notice.Kind.INTERRUPTED);
         pass(Duration.ZERO);
         scanFails(Kind.UNREACHABLE);
-        assertEquals(new Remove(A), askedFor().change());
+        assertEquals(new Remove(A), expectChange().change());
     }
 
     @Test
     void anInterruptedSpotInstanceWithoutAwsStaysIfQuorumNeedsIt() {
         converged();
-        isInterrupted();
+        noticed(Notice.Kind.INTERRUPTED);
         etcd.answer(2, new NotServing());
         etcd.answer(3, new NotServing());
         pass(Duration.ZERO);
         scanFails(Kind.UNREACHABLE);
-        assertEquals(
-                Rule.LEAVE_CLUSTER, last().decision().orElseThrow().reason().rule());
-        changer.expectNoMessage(Duration.ZERO);
+        assertWaitsToLeave();
         pass(Duration.ofSeconds(10));
         scanFails(Kind.UNREACHABLE);
     }
@@ -309,69 +309,58 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void nothingElseIsDecidedOnAGroupThatIsRemembered() {
         converged();
-        isInterrupted();
+        noticed(Notice.Kind.INTERRUPTED);
         endpoints = address -> {
-            Objects.requireNonNull(notices).tell(new NoticeWatcher.Noticed(Optional.empty()));
+            notices.tell(new NoticeWatcher.Noticed(Optional.empty()));
             return Samples.endpoint(address);
         };
         etcd.answer(3, new NotServing());
         pass(Duration.ZERO);
-        scanFails(Kind.UNREACHABLE);
-        assertTrue(last().failed());
-        changer.expectNoMessage(Duration.ZERO);
+        assertFailsWithoutAws();
     }
 
     @Test
     void aTerminatingNodeWaitsUntilAwsAnswers() {
         converged();
-        isToEnd();
+        noticed(Notice.Kind.TERMINATING);
         pass(Duration.ZERO);
-        scanFails(Kind.UNREACHABLE);
-        assertTrue(last().failed());
-        changer.expectNoMessage(Duration.ZERO);
+        assertFailsWithoutAws();
     }
 
     @Test
     void aNodeThatDoesNotKnowItsGroupWaitsUntilAwsAnswers() {
-        allServe();
         start(Mode.PERIODIC);
-        isInterrupted();
-        scanFails(Kind.UNREACHABLE);
-        assertTrue(last().failed());
-        changer.expectNoMessage(Duration.ZERO);
+        noticed(Notice.Kind.INTERRUPTED);
+        assertFailsWithoutAws();
     }
 
     @Test
     void aNewNodeThatIsTerminatingDoesNotJoin() {
-        etcd.answer(1, new NotServing());
-        etcd.answer(2, serving(2, C, B));
-        etcd.answer(3, serving(3, C, B));
+        asJoiner();
         start(Mode.PERIODIC);
-        isToEnd();
+        noticed(Notice.Kind.TERMINATING);
         scanned(THREE_MARKED);
-        assertEquals(
-                Rule.LEAVE_CLUSTER, last().decision().orElseThrow().reason().rule());
-        changer.expectNoMessage(Duration.ZERO);
+        assertWaitsToLeave();
     }
 
     @Test
     void aNoticeWhileADecisionIsCarriedOutStartsTheNextRoundRightAfterIt() {
         converged();
         scannedLater(THREE_MARKED);
-        isInterrupted();
-        fileIsRight();
+        noticed(Notice.Kind.INTERRUPTED);
+        fileIsUnchanged();
         scanned(THREE_MARKED);
-        assertEquals(new Remove(A), askedFor().change());
+        assertEquals(new Remove(A), expectChange().change());
     }
 
     @Test
     void anUnchangedNoticeStartsNoRound() {
         converged();
         for (int i = 0; i < 3; i++) {
-            Objects.requireNonNull(notices).tell(new NoticeWatcher.NoticesUnknown("no answer"));
-            Objects.requireNonNull(notices).tell(new NoticeWatcher.Noticed(Optional.empty()));
+            notices.tell(new NoticeWatcher.NoticesUnknown("no answer"));
+            notices.tell(new NoticeWatcher.Noticed(Optional.empty()));
         }
-        rests(INTERVAL);
+        expectPause(INTERVAL);
     }
 
     @Test
@@ -379,14 +368,14 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         etcd.answer(2, new NotServing());
         etcd.answer(3, new NotServing());
-        isToEnd();
+        noticed(Notice.Kind.TERMINATING);
         pass(Duration.ZERO);
         scanned(withSelf("Terminating:Wait"));
-        heldAgain();
+        expectHeartbeat();
         for (int heartbeat = 0; heartbeat < 12; heartbeat++) {
             pass(Duration.ofSeconds(10));
             scanned(withSelf("Terminating:Wait"));
-            heldAgain();
+            expectHeartbeat();
         }
         for (int failure = 0; failure < 6; failure++) {
             pass(Duration.ofSeconds(10));
@@ -397,18 +386,18 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void holdsTheHookWhileEtcdRefusesToLetItsMemberGo() {
         converged();
-        isToEnd();
+        noticed(Notice.Kind.TERMINATING);
         pass(Duration.ZERO);
         scanned(withSelf("Terminating:Wait"));
-        askedFor().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
+        expectChange().replyTo().tell(new ChangeOutcome.Refused("unhealthy cluster", false));
         // The next round never ends.
         for (int beat = 0; beat < 2; beat++) {
             pass(LifecycleHooks.BETWEEN_HEARTBEATS);
-            heldAgain();
+            expectHeartbeat();
         }
     }
 
-    private void heldAgain() {
+    private void expectHeartbeat() {
         groupActions.asked("hold TERMINATING").complete("held");
     }
 
@@ -419,10 +408,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
             scannedLater(withSelf("Pending:Wait"));
             groupActions.asked("complete LAUNCHING").complete("completed");
             scannedLater(withSelf("Pending:Wait"));
-            fileIsRight();
+            fileIsUnchanged();
             groupActions.expectNone();
             scannedLater(withSelf("Standby"));
-            fileIsRight();
+            fileIsUnchanged();
         }
     }
 
@@ -443,7 +432,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         groupActions.asked("complete LAUNCHING").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
         assertFalse(last().failed());
         scannedLater(withSelf("Pending:Wait"));
-        fileIsRight();
+        fileIsUnchanged();
         groupActions.expectNone();
     }
 
@@ -456,12 +445,6 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         // An instance that leaves is not replaced: the group has shrunk.
         int desired = lifecycle.startsWith("Terminating") ? 2 : 3;
         return new Group(group.name(), desired, group.instances(), group.clusterMark());
-    }
-
-    private void isToEnd() {
-        Objects.requireNonNull(notices)
-                .tell(new NoticeWatcher.Noticed(
-                        Optional.of(new Notice(Notice.Kind.TERMINATING, "target-lifecycle-state: Terminated"))));
     }
 
     @Test
@@ -481,14 +464,13 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     @Test
     void recordsTheMarkAndSaysOnceThatItMayNot() {
-        allServe();
         start(Mode.PERIODIC, THREE);
-        fileIsRight();
+        fileIsUnchanged();
         scannedLater(THREE);
         groupActions.asked("record c1").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
         assertFalse(last().failed());
         scannedLater(THREE);
-        fileIsRight();
+        fileIsUnchanged();
         assertTrue(last().converged());
         groupActions.expectNone();
     }
@@ -496,47 +478,33 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void runsTheOperatorsCommandAfterTheFileHasChangedAndDoesNotWaitForIt() {
         withChangeCommand = true;
-        allServe();
         start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(WRITTEN);
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
         changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         scannedLater(THREE_MARKED);
-        fileIsRight();
+        fileIsUnchanged();
         changeCommand.expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
-    void theOneShotModeEndsWhenTheOperatorsCommandHasEnded() {
-        withChangeCommand = true;
-        start();
-        scanned(asMember());
-        told(State.NEW).replyTo().tell(WRITTEN);
-        ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
-        assertEquals(List.of(), outcomes);
-        run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
-        ended(ExitCode.DONE, "wrote");
     }
 
     @Test
     void finishesAtOnceWhileNothingIsUnderWay() {
         ActorRef<Reconciler.Command> reconciler = converged();
         reconciler.tell(new Reconciler.Finish());
-        ended(ExitCode.DONE, "stopped");
+        assertEnded(ExitCode.DONE, "stopped");
     }
 
     @Test
     void finishesAfterTheOperatorsCommandThatNobodyWouldRunAgain() {
         withChangeCommand = true;
-        allServe();
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
-        told(State.NEW).replyTo().tell(WRITTEN);
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
         ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         reconciler.tell(new Reconciler.Finish());
         assertEquals(List.of(), outcomes);
         pass(INTERVAL);
         aws.expectNoMessage(Duration.ZERO);
         run.replyTo().tell(new ChangeCommand.Result(true, "succeeded"));
-        ended(ExitCode.DONE, "stopped");
+        assertEnded(ExitCode.DONE, "stopped");
     }
 
     @Test
@@ -544,11 +512,11 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         ActorRef<Reconciler.Command> reconciler = converged();
         etcd.answer(3, new NotServing());
         scannedLater(THIRD_TERMINATED);
-        var apply = applied();
+        var apply = expectCheckAndChange();
         reconciler.tell(new Reconciler.Finish());
         assertEquals(List.of(), outcomes);
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
-        ended(ExitCode.DONE, "stopped");
+        assertEnded(ExitCode.DONE, "stopped");
         assertEquals(1, audits.size());
     }
 }

@@ -37,17 +37,16 @@ import io.etcdaws.peersfile.PeersFileWriter.Status;
 import io.etcdaws.peersfile.PeersFileWriter.Write;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
 /** A reconciler whose collaborators are controlled by the test. */
@@ -83,19 +82,15 @@ abstract class ReconcilerFixture {
     final FakePeers etcd = new FakePeers();
     final List<Outcome> outcomes = new ArrayList<>();
 
+    Executor disk = Runnable::run;
     boolean breakingChanger;
     boolean withChangeCommand;
 
-    @Nullable
-    ActorRef<NoticeWatcher.Event> notices;
-
+    ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
     Function<Address, Endpoint> endpoints = Samples::endpoint;
 
     private final RoundListener listener = new RoundListener() {
-        @Override
-        public void began(Instant at) {}
-
         @Override
         public void ended(Round round) {
             rounds.add(round);
@@ -147,7 +142,7 @@ abstract class ReconcilerFixture {
                 withChangeCommand ? Optional.of(changeCommand.ref()) : Optional.empty(),
                 files,
                 address -> endpoints.apply(address),
-                this::execute,
+                disk,
                 clock,
                 pause -> pause,
                 listener);
@@ -161,11 +156,6 @@ abstract class ReconcilerFixture {
         return runs.get(runs.size() - 1);
     }
 
-    /** Reads the files at once. A test may override this to delay the read. */
-    void execute(Runnable reading) {
-        reading.run();
-    }
-
     /** Starts a run and answers its metadata request. */
     ActorRef<Reconciler.Command> start(Mode mode) {
         ActorRef<Reconciler.Command> reconciler = spawn(mode);
@@ -176,6 +166,11 @@ abstract class ReconcilerFixture {
     /** Answers the metadata request with this node's identity. */
     void identified() {
         metadata.expectMessageClass(MetadataReader.Read.class).replyTo().tell(new MetadataReader.Identified(SELF));
+    }
+
+    void metadataFails() {
+        var read = metadata.expectMessageClass(MetadataReader.Read.class);
+        read.replyTo().tell(new MetadataReader.MetadataFailed("no token"));
     }
 
     ActorRef<Reconciler.Command> start() {
@@ -199,7 +194,7 @@ abstract class ReconcilerFixture {
     }
 
     /** Asserts that no round starts during this pause. */
-    void rests(Duration pause) {
+    void expectPause(Duration pause) {
         pass(pause.minusMillis(1));
         aws.expectNoMessage(Duration.ZERO);
         assertEquals(List.of(), outcomes);
@@ -216,6 +211,12 @@ abstract class ReconcilerFixture {
     /** Answers the scan of the current round. */
     void scanned(Group group) {
         aws.expectMessageClass(Scan.class).replyTo().tell(new GroupScanner.Scanned(group, clock.instant()));
+    }
+
+    /** Asserts that the next round starts after exactly this pause, and answers its scan. */
+    void scannedAfter(Duration pause, Group group) {
+        expectPause(pause);
+        scanned(group);
     }
 
     void scanFails(Kind kind) {
@@ -251,7 +252,7 @@ abstract class ReconcilerFixture {
         return ALONE;
     }
 
-    Write told(State state) {
+    Write expectWrite(State state) {
         Write write = writer.expectMessageClass(Write.class);
         assertEquals(state, write.cluster().state());
         return write;
@@ -262,20 +263,20 @@ abstract class ReconcilerFixture {
     }
 
     /** Confirms that the peers file is writable, and returns the change that the reconciler then requests. */
-    Apply applied() {
+    Apply expectCheckAndChange() {
         canBeWritten();
-        return askedFor();
+        return expectChange();
     }
 
-    Apply askedFor() {
+    Apply expectChange() {
         return changer.expectMessageClass(Apply.class);
     }
 
     void changeEnds(ChangeOutcome outcome) {
-        applied().replyTo().tell(outcome);
+        expectCheckAndChange().replyTo().tell(outcome);
     }
 
-    Outcome ended(ExitCode exitCode, String message) {
+    Outcome assertEnded(ExitCode exitCode, String message) {
         assertEquals(1, outcomes.size());
         Outcome outcome = outcomes.get(0);
         assertEquals(exitCode, outcome.exitCode(), outcome.message());

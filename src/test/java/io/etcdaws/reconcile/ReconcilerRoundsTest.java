@@ -28,18 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReconcilerRoundsTest extends ReconcilerFixture {
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final Queue<Runnable> reads = new ArrayDeque<>();
-    private boolean slowDisk;
-
-    @Override
-    void execute(Runnable reading) {
-        if (slowDisk) {
-            reads.add(reading);
-        } else {
-            reading.run();
-        }
-    }
-
     private static ChangeOutcome refused(boolean permanent) {
         return new ChangeOutcome.Refused("unhealthy cluster", permanent);
     }
@@ -53,12 +41,11 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         Group group = halfAGroup();
         start(group);
         for (Duration pause : PAUSES) {
-            rests(pause);
-            scanned(group);
+            scannedAfter(pause, group);
         }
-        rests(PAUSES.get(PAUSES.size() - 1));
+        expectPause(PAUSES.get(PAUSES.size() - 1));
         scanned(asMember());
-        told(State.NEW);
+        expectWrite(State.NEW);
     }
 
     @Test
@@ -67,34 +54,31 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         start(group);
         files.data = DataDirectory.UNIDENTIFIED;
         files.peersFile = Optional.of(Samples.PEERS_FILE);
-        rests(PAUSES.get(0));
-        scanned(group);
-        ended(ExitCode.DONE, "does not need to change");
+        scannedAfter(PAUSES.get(0), group);
+        assertEnded(ExitCode.DONE, "does not need to change");
     }
 
     @Test
     void aGroupThatDoesNotShowThisInstanceIsAskedAgainAfterAPause() {
         start();
         scanFails(Kind.NOT_IN_GROUP);
-        rests(PAUSES.get(0));
+        expectPause(PAUSES.get(0));
         scanFails(Kind.NOT_IN_GROUP);
-        rests(PAUSES.get(1));
+        expectPause(PAUSES.get(1));
         scanned(asMember());
-        told(State.NEW);
+        expectWrite(State.NEW);
     }
 
     @Test
     void looksAgainAtOnceAfterAChangeAndWaitsBrieflyFromThenOn() {
         Group half = halfAGroup();
         start(half);
-        rests(PAUSES.get(0));
-        scanned(half);
-        rests(PAUSES.get(1));
+        scannedAfter(PAUSES.get(0), half);
+        expectPause(PAUSES.get(1));
         scanned(asJoiner());
         changeEnds(changed());
         scanned(half);
-        rests(PAUSES.get(0));
-        scanned(half);
+        scannedAfter(PAUSES.get(0), half);
     }
 
     private static Stream<ChangeOutcome> undone() {
@@ -111,8 +95,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         start(group);
         for (int round = 0; round <= REFUSALS; round++) {
             changeEnds(outcome);
-            rests(PAUSES.get(round));
-            scanned(group);
+            scannedAfter(PAUSES.get(round), group);
         }
         assertEquals(List.of(), outcomes);
     }
@@ -123,57 +106,56 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         start(group);
         for (int refusal = 1; refusal < REFUSALS; refusal++) {
             changeEnds(refused(false));
-            rests(REFUSAL_DELAY);
-            scanned(group);
+            scannedAfter(REFUSAL_DELAY, group);
         }
         changeEnds(changed());
         scanned(group);
         for (int refusal = 1; refusal < REFUSALS; refusal++) {
             changeEnds(refused(false));
-            rests(REFUSAL_DELAY);
-            scanned(group);
+            scannedAfter(REFUSAL_DELAY, group);
         }
         changeEnds(refused(false));
-        ended(ExitCode.ETCD_REFUSED, "unhealthy cluster");
+        assertEnded(ExitCode.ETCD_REFUSED, "unhealthy cluster");
     }
 
     @Test
     void aPermanentRefusalEndsTheRunAtOnce() {
         start(asJoiner());
         changeEnds(refused(true));
-        ended(ExitCode.ETCD_REFUSED, "unhealthy cluster");
+        assertEnded(ExitCode.ETCD_REFUSED, "unhealthy cluster");
     }
 
     @Test
     void aTimeoutReportsEtcdsRefusal() {
         start(asJoiner());
-        rests(TIMEOUT.minusSeconds(1));
+        expectPause(TIMEOUT.minusSeconds(1));
         changeEnds(refused(false));
         pass(Duration.ofSeconds(1));
-        ended(ExitCode.TIMED_OUT, "unhealthy cluster");
+        assertEnded(ExitCode.TIMED_OUT, "unhealthy cluster");
     }
 
     @Test
     void noRoundBeginsWhileTheDiskIsRead() {
-        slowDisk = true;
+        Queue<Runnable> reads = new ArrayDeque<>();
+        disk = reads::add;
         Group group = asMember();
         spawn(Mode.ONCE);
         reads.remove().run();
         identified();
-        rests(LONG);
+        expectPause(LONG);
         assertEquals(1, reads.size());
         reads.remove().run();
         scanned(group);
-        rests(LONG);
+        expectPause(LONG);
         assertEquals(1, reads.size());
         reads.remove().run();
         // The reconciler observes again after such a long pause.
-        rests(PAUSES.get(0));
+        expectPause(PAUSES.get(0));
         reads.remove().run();
         scanned(group);
-        rests(Duration.ofSeconds(1));
+        expectPause(Duration.ofSeconds(1));
         reads.remove().run();
-        told(State.NEW);
+        expectWrite(State.NEW);
         assertTrue(reads.isEmpty());
     }
 
@@ -181,21 +163,20 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     void noRoundBeginsWhileAnotherObservesAndItLooksAgainBeforeItFormsACluster() {
         start();
         Scan scan = aws.expectMessageClass(Scan.class);
-        rests(LONG);
+        expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
         Group group = asMember();
         scan.replyTo().tell(new GroupScanner.Scanned(group, T0));
-        rests(PAUSES.get(0));
-        scanned(group);
-        told(State.NEW);
+        scannedAfter(PAUSES.get(0), group);
+        expectWrite(State.NEW);
     }
 
     @Test
     void noRoundBeginsWhileTheMembershipIsChanged() {
         Group group = asJoiner();
         start(group);
-        Apply apply = applied();
-        rests(LONG);
+        Apply apply = expectCheckAndChange();
+        expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
         apply.replyTo().tell(changed());
         scanned(group);
@@ -204,8 +185,8 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
     @Test
     void noRoundBeginsWhileTheFileIsWritten() {
         start(asMember());
-        told(State.NEW);
-        rests(LONG);
+        expectWrite(State.NEW);
+        expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
     }
 }

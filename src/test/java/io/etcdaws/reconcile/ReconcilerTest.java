@@ -8,12 +8,10 @@ import static io.etcdaws.Samples.member;
 import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.aws.GroupScanner.Depth;
-import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.MembershipChanger.Apply;
 import io.etcdaws.membership.DataDirectory;
@@ -28,6 +26,8 @@ import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.peersfile.ChangeCommand;
+import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -43,21 +43,35 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests whole runs and their outcomes. */
 class ReconcilerTest extends ReconcilerFixture {
     @Test
-    void writesThePeersFileAndIsDone() {
+    void writesThePeersFileAndEndsOnceWhateverComesLater() {
         Group group = asMember();
         ActorRef<Reconciler.Command> reconciler = start(group);
-        told(State.NEW).replyTo().tell(WRITTEN);
-        Outcome outcome = ended(ExitCode.DONE, WRITTEN.message());
+        PeersFileWriter.Write write = expectWrite(State.NEW);
+        write.replyTo().tell(WRITTEN);
+        writer.expectTerminated(reconciler);
+        write.replyTo().tell(DISK_FULL);
+        pass(TIMEOUT);
+        Outcome outcome = assertEnded(ExitCode.DONE, WRITTEN.message());
         assertEquals(group, outcome.observation().orElseThrow().group());
         assertInstanceOf(WritePeersFile.class, outcome.decision().orElseThrow());
-        writer.expectTerminated(reconciler);
+    }
+
+    @Test
+    void endsWhenTheOperatorsCommandHasEnded() {
+        withChangeCommand = true;
+        start(asMember());
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
+        assertEquals(List.of(), outcomes);
+        run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
+        assertEnded(ExitCode.DONE, "wrote");
     }
 
     @Test
     void isDoneIfTheFileIsUpToDate() {
         start(asMember());
-        told(State.NEW).replyTo().tell(UNCHANGED);
-        ended(ExitCode.DONE, UNCHANGED.message());
+        expectWrite(State.NEW).replyTo().tell(UNCHANGED);
+        assertEnded(ExitCode.DONE, UNCHANGED.message());
     }
 
     @Test
@@ -65,22 +79,22 @@ class ReconcilerTest extends ReconcilerFixture {
         files.data = DataDirectory.UNIDENTIFIED.writtenOn(Samples.SELF.id());
         files.peersFile = Optional.of(Samples.PEERS_FILE);
         start(alone());
-        ended(ExitCode.DONE, "does not need to change");
+        assertEnded(ExitCode.DONE, "does not need to change");
         writer.expectNoMessage(Duration.ZERO);
     }
 
     @Test
     void endsIfTheFileCannotBeWritten() {
         start(asMember());
-        told(State.NEW).replyTo().tell(DISK_FULL);
-        ended(ExitCode.PEERS_FILE, "the disk is full");
+        expectWrite(State.NEW).replyTo().tell(DISK_FULL);
+        assertEnded(ExitCode.PEERS_FILE, "the disk is full");
     }
 
     @Test
     void addsThisNodeThenLooksAgainThenWritesWhatItSees() {
         Group group = asJoiner();
         start(group);
-        Apply apply = applied();
+        Apply apply = expectCheckAndChange();
         assertEquals(new Add(PeerUrl.parse("http://10.0.0.1:2380"), false), apply.change());
         assertEquals(List.of(B, C), apply.basis().members());
         assertEquals(List.of(endpoint(address(3)), endpoint(address(2))), apply.via(), "the leader first");
@@ -92,10 +106,10 @@ class ReconcilerTest extends ReconcilerFixture {
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(B, C, added), "added"));
 
         scanned(group);
-        PeersFileWriter.Write write = told(State.EXISTING);
+        PeersFileWriter.Write write = expectWrite(State.EXISTING);
         assertEquals(3, write.cluster().entries().size());
         write.replyTo().tell(WRITTEN);
-        ended(ExitCode.DONE, "wrote");
+        assertEnded(ExitCode.DONE, "wrote");
         changer.expectNoMessage(Duration.ZERO);
     }
 
@@ -105,17 +119,15 @@ class ReconcilerTest extends ReconcilerFixture {
         start(group);
         pass(STABLE_MARGIN);
         scanned(group);
-        told(State.NEW).replyTo().tell(WRITTEN);
-        ended(ExitCode.DONE, "wrote");
+        expectWrite(State.NEW).replyTo().tell(WRITTEN);
+        assertEnded(ExitCode.DONE, "wrote");
     }
 
     @Test
     void endsIfTheMetadataCannotBeRead() {
         spawn(Mode.ONCE);
-        metadata.expectMessageClass(MetadataReader.Read.class)
-                .replyTo()
-                .tell(new MetadataReader.MetadataFailed("no token"));
-        ended(ExitCode.METADATA, "no token");
+        metadataFails();
+        assertEnded(ExitCode.METADATA, "no token");
         aws.expectNoMessage(Duration.ZERO);
     }
 
@@ -123,7 +135,7 @@ class ReconcilerTest extends ReconcilerFixture {
     void endsIfAFileThatTheConfigurationNamesCannotBeUsed() {
         files.unusable = Optional.of("ca.pem holds no certificate");
         start();
-        ended(ExitCode.CONFIGURATION, "ca.pem holds no certificate");
+        assertEnded(ExitCode.CONFIGURATION, "ca.pem holds no certificate");
         aws.expectNoMessage(Duration.ZERO);
     }
 
@@ -131,7 +143,7 @@ class ReconcilerTest extends ReconcilerFixture {
     void anUnforeseenFailureToReadFilesIsABug() {
         files.unforeseen = true;
         spawn(Mode.ONCE);
-        ended(ExitCode.BUG, "unforeseen");
+        assertEnded(ExitCode.BUG, "unforeseen");
     }
 
     @Test
@@ -140,7 +152,7 @@ class ReconcilerTest extends ReconcilerFixture {
             throw new IllegalStateException("unforeseen");
         };
         start(ALONE);
-        ended(ExitCode.BUG, "unforeseen");
+        assertEnded(ExitCode.BUG, "unforeseen");
     }
 
     @Test
@@ -148,7 +160,7 @@ class ReconcilerTest extends ReconcilerFixture {
         breakingChanger = true;
         start(asJoiner());
         canBeWritten();
-        ended(ExitCode.BUG, "unforeseen");
+        assertEnded(ExitCode.BUG, "unforeseen");
     }
 
     @Test
@@ -157,7 +169,7 @@ class ReconcilerTest extends ReconcilerFixture {
         aws.stop();
         // The actor system reports the termination on its own thread.
         Awaitility.await().until(() -> !outcomes.isEmpty());
-        ended(ExitCode.BUG, "stopped unexpectedly");
+        assertEnded(ExitCode.BUG, "stopped unexpectedly");
     }
 
     @ParameterizedTest
@@ -172,7 +184,7 @@ class ReconcilerTest extends ReconcilerFixture {
     void endsIfAwsDoesNotTellTheGroup(Kind kind, ExitCode exitCode) {
         start();
         scanFails(kind);
-        ended(exitCode, "it is " + kind);
+        assertEnded(exitCode, "it is " + kind);
     }
 
     @ParameterizedTest
@@ -185,7 +197,7 @@ class ReconcilerTest extends ReconcilerFixture {
         assertEquals(List.of(), outcomes);
         pass(Duration.ofSeconds(1));
         scanFails(kind);
-        ended(ExitCode.GROUP, "it is " + kind);
+        assertEnded(ExitCode.GROUP, "it is " + kind);
     }
 
     @Test
@@ -211,7 +223,7 @@ class ReconcilerTest extends ReconcilerFixture {
         scanned(group, Depth.BRIEF);
         identified();
         scanned(group);
-        Outcome outcome = ended(ExitCode.REFUSED, "move etcd's member directory");
+        Outcome outcome = assertEnded(ExitCode.REFUSED, "move etcd's member directory");
         assertInstanceOf(Refuse.class, outcome.decision().orElseThrow());
         changer.expectNoMessage(Duration.ZERO);
     }
@@ -222,7 +234,7 @@ class ReconcilerTest extends ReconcilerFixture {
         pass(TIMEOUT.minusMillis(1));
         assertEquals(List.of(), outcomes);
         pass(Duration.ofMillis(1));
-        Outcome outcome = ended(ExitCode.TIMED_OUT, "a new cluster needs all instances");
+        Outcome outcome = assertEnded(ExitCode.TIMED_OUT, "a new cluster needs all instances");
         assertInstanceOf(Wait.class, outcome.decision().orElseThrow());
     }
 
@@ -233,17 +245,15 @@ class ReconcilerTest extends ReconcilerFixture {
         start(PAIR);
         assertEquals(List.of(), outcomes);
         pass(TIMEOUT);
-        ended(ExitCode.REFUSED, "certificate required");
-        assertTrue(
-                outcomes.get(0).message().contains("To fix: correct etcd.tls"),
-                outcomes.get(0).message());
+        assertEnded(ExitCode.REFUSED, "certificate required");
+        assertEnded(ExitCode.REFUSED, "To fix: correct etcd.tls");
     }
 
     @Test
     void timesOutBeforeTheMetadataWereRead() {
         spawn(Mode.ONCE);
         pass(TIMEOUT);
-        ended(ExitCode.METADATA, "cannot be read");
+        assertEnded(ExitCode.METADATA, "cannot be read");
     }
 
     @Test
@@ -251,13 +261,13 @@ class ReconcilerTest extends ReconcilerFixture {
         start(asJoiner());
         canBeWritten();
         pass(TIMEOUT);
-        ended(ExitCode.TIMED_OUT, "asking etcd to add http://10.0.0.1:2380");
+        assertEnded(ExitCode.TIMED_OUT, "asking etcd to add http://10.0.0.1:2380");
     }
 
     @Test
     void aPlanIsMadeAndNothingChanged() {
         start(Mode.PLAN, asJoiner());
-        Outcome outcome = ended(ExitCode.DONE, "planned: add http://10.0.0.1:2380");
+        Outcome outcome = assertEnded(ExitCode.DONE, "planned: add http://10.0.0.1:2380");
         assertInstanceOf(ChangeMembership.class, outcome.decision().orElseThrow());
         changer.expectNoMessage(Duration.ZERO);
     }
@@ -265,7 +275,7 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void aPlanWritesNothing() {
         start(Mode.PLAN, asMember());
-        ended(ExitCode.DONE, "planned: write the peers file with 2 members");
+        assertEnded(ExitCode.DONE, "planned: write the peers file with 2 members");
         writer.expectNoMessage(Duration.ZERO);
     }
 
@@ -276,42 +286,31 @@ class ReconcilerTest extends ReconcilerFixture {
         assertEquals(List.of(), outcomes);
         pass(STABLE_MARGIN);
         scanned(group);
-        ended(ExitCode.DONE, "planned: write the peers file with 1 member");
+        assertEnded(ExitCode.DONE, "planned: write the peers file with 1 member");
         writer.expectNoMessage(Duration.ZERO);
     }
 
     @Test
     void aPlanDoesNotWaitForOthers() {
         start(Mode.PLAN, halfAGroup());
-        ended(ExitCode.DONE, "planned: wait for the group to reach its desired capacity");
+        assertEnded(ExitCode.DONE, "planned: wait for the group to reach its desired capacity");
     }
 
     @Test
     void aPlanThatTimesOutShowsItsLastDecision() {
         start(Mode.PLAN, alone());
         pass(TIMEOUT);
-        ended(ExitCode.DONE, "planned: wait for the group to stay unchanged");
-    }
-
-    @Test
-    void endsOnceWhateverComesLater() {
-        ActorRef<Reconciler.Command> reconciler = start(asMember());
-        PeersFileWriter.Write write = told(State.NEW);
-        write.replyTo().tell(WRITTEN);
-        writer.expectTerminated(reconciler);
-        write.replyTo().tell(DISK_FULL);
-        pass(TIMEOUT);
-        ended(ExitCode.DONE, "wrote");
+        assertEnded(ExitCode.DONE, "planned: wait for the group to stay unchanged");
     }
 
     @Test
     void endsOnceIfTheTimeIsUpBeforeAnAnswer() {
         ActorRef<Reconciler.Command> reconciler = start(asMember());
-        PeersFileWriter.Write write = told(State.NEW);
+        PeersFileWriter.Write write = expectWrite(State.NEW);
         pass(TIMEOUT);
         writer.expectTerminated(reconciler);
         write.replyTo().tell(WRITTEN);
-        ended(ExitCode.TIMED_OUT, "writing the peers file");
+        assertEnded(ExitCode.TIMED_OUT, "writing the peers file");
     }
 
     @Test
@@ -319,6 +318,6 @@ class ReconcilerTest extends ReconcilerFixture {
         start(asJoiner());
         writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(DISK_FULL);
         changer.expectNoMessage(Duration.ZERO);
-        ended(ExitCode.PEERS_FILE, "the disk is full");
+        assertEnded(ExitCode.PEERS_FILE, "the disk is full");
     }
 }
