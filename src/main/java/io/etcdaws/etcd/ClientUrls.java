@@ -5,10 +5,7 @@ import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.PeerUrl;
 import java.net.URI;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds possible client URLs of a member. */
@@ -16,10 +13,9 @@ public final class ClientUrls {
     private ClientUrls() {}
 
     /** The hosts of its peer URLs with the client ports of other members. */
-    static Set<Endpoint> of(Member member, List<Endpoint> others) {
+    static Stream<Endpoint> of(Member member, List<Endpoint> others) {
         return member.peerUrls().stream()
-                .flatMap(url -> at(url, member, others.stream().limit(1).map(other -> onThePortOf(other, url.host()))))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+                .flatMap(url -> at(url, member, others.stream().limit(1).map(other -> onThePortOf(other, url.host()))));
     }
 
     /** The member's own client URLs, but only on the same host: behind a load balancer another member would answer. */

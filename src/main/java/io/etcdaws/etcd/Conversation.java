@@ -50,7 +50,7 @@ final class Conversation {
      */
     CompletionStage<HttpReply> send(String baseUrl, HttpRequest request) {
         // Members may advertise invalid URLs.
-        if (baseUrl.startsWith("https:") && !connections.credentials().canSpeakTls()) {
+        if (baseUrl.startsWith("https:") && connections.credentials().tls().isEmpty()) {
             return CompletableFuture.failedFuture(new EtcdException(
                     Kind.TLS, "it advertises " + baseUrl + ", but etcd.client-scheme and etcd.peer-scheme are http"));
         }

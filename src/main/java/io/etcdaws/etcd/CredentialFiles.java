@@ -7,13 +7,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,22 +32,15 @@ public final class CredentialFiles {
         this.settings = settings;
     }
 
-    /**
-     * Expired certificates only give a warning.
-     *
-     * @throws CredentialsException names the file and the problem
-     */
+    /** Expired certificates only give a warning. */
     public Credentials load() throws CredentialsException {
         Map<Path, String> content = readAll();
-        Credentials known = last;
-        if (known != null && content.equals(lastContent)) {
-            return known;
+        if (last == null || !content.equals(lastContent)) {
+            last = make(content);
+            lastContent = content;
+            last.warnings().forEach(log::warn);
         }
-        Credentials fresh = make(content);
-        fresh.warnings().forEach(log::warn);
-        last = fresh;
-        lastContent = content;
-        return fresh;
+        return last;
     }
 
     private Map<Path, String> readAll() throws CredentialsException {
@@ -69,18 +60,13 @@ public final class CredentialFiles {
     }
 
     private Credentials make(Map<Path, String> content) throws CredentialsException {
-        List<String> warnings = new ArrayList<>();
         Optional<Login> login = login(content);
         List<String> tokens = settings.tokenFile()
                 .map(file -> content.getOrDefault(file, "").lines().toList())
                 .orElse(List.of());
-        if (!settings.usesTls()) {
-            return new Credentials(Optional.empty(), true, login, tokens, warnings, List.of());
-        }
-        TlsMaterial material = new TlsMaterial(content, Instant.now(), warnings);
-        SSLContext context = material.context(settings);
-        return new Credentials(
-                Optional.of(context), !settings.insecureSkipVerify(), login, tokens, warnings, material.expiries());
+        return settings.usesTls()
+                ? new TlsMaterial(content).credentials(settings, login, tokens)
+                : Credentials.withoutTls(login, tokens);
     }
 
     private Optional<Login> login(Map<Path, String> content) throws CredentialsException {

@@ -35,11 +35,7 @@ public record Credentials(
         }
     }
 
-    /**
-     * The expiry of a certificate.
-     *
-     * @param file the configured file
-     */
+    /** When a certificate in a configured file expires. */
     public record Expiry(String file, Instant notAfter) {}
 
     public Credentials {
@@ -50,7 +46,11 @@ public record Credentials(
 
     /** Plain HTTP without a login. */
     public static Credentials none() {
-        return new Credentials(Optional.empty(), true, Optional.empty(), List.of(), List.of(), List.of());
+        return withoutTls(Optional.empty(), List.of());
+    }
+
+    static Credentials withoutTls(Optional<Login> login, List<String> tokens) {
+        return new Credentials(Optional.empty(), true, login, tokens, List.of(), List.of());
     }
 
     /** When the certificate of the etcd at a host expires, if there is a TLS session with it. */
@@ -70,10 +70,6 @@ public record Credentials(
         } catch (SSLPeerUnverifiedException e) {
             return Stream.empty();
         }
-    }
-
-    boolean canSpeakTls() {
-        return tls.isPresent();
     }
 
     /**

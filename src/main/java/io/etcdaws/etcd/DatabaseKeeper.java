@@ -35,40 +35,38 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
 
     public record Observed(Observation observation) implements Command {}
 
-    /** A step has ended. The next one runs on this actor's thread. */
-    private record Ended(Runnable action) implements Command {}
+    private record Taken(MaintenanceStep step, Observation seen) implements Command {}
+
+    private record Failed(Throwable why, Observation seen) implements Command {}
 
     private final Defragmenter defragmenter;
-    private final Duration betweenLooks;
+    private final Duration interval;
     private final Consumer<OptionalLong> quota;
     private Instant nextQuota = Instant.MIN;
-    private Instant nextLook = Instant.MIN;
+    private Instant nextCheck = Instant.MIN;
     private boolean unfinished;
     private boolean failed;
     private boolean busy;
 
     private DatabaseKeeper(
-            ActorContext<Command> context,
-            Defragmenter defragmenter,
-            Duration betweenLooks,
-            Consumer<OptionalLong> quota) {
+            ActorContext<Command> context, Defragmenter defragmenter, Duration interval, Consumer<OptionalLong> quota) {
         super(context);
         this.defragmenter = defragmenter;
-        this.betweenLooks = betweenLooks;
+        this.interval = interval;
         this.quota = quota;
     }
 
-    /** Creates a keeper that checks again after {@code betweenLooks} if there is nothing to do. */
-    public static Behavior<Command> create(
-            Defragmenter defragmenter, Duration betweenLooks, Consumer<OptionalLong> quota) {
-        return Behaviors.setup(context -> new DatabaseKeeper(context, defragmenter, betweenLooks, quota));
+    /** Creates a keeper that checks again after {@code interval} if there is nothing to do. */
+    public static Behavior<Command> create(Defragmenter defragmenter, Duration interval, Consumer<OptionalLong> quota) {
+        return Behaviors.setup(context -> new DatabaseKeeper(context, defragmenter, interval, quota));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Observed.class, this::onObserved)
-                .onMessage(Ended.class, this::onEnded)
+                .onMessage(Taken.class, taken -> onTaken(taken.step(), taken.seen()))
+                .onMessage(Failed.class, this::onFailed)
                 .build();
     }
 
@@ -77,20 +75,17 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         reportQuota(seen);
         if (!Defragmentation.isTurnOf(seen)) {
             // A new leader's node goes on where the last one stopped.
-            nextLook = Instant.MIN;
+            nextCheck = Instant.MIN;
             return this;
         }
-        boolean due = !seen.now().isBefore(nextLook);
+        boolean due = !seen.now().isBefore(nextCheck);
         if (!busy && (due || (!failed && (unfinished || noSpace(seen))))) {
             busy = true;
-            nextLook = due ? seen.now().plus(betweenLooks) : nextLook;
-            getContext()
-                    .pipeToSelf(
-                            step(seen, due),
-                            (step, failure) -> new Ended(
-                                    failure == null
-                                            ? () -> taken(step, seen)
-                                            : () -> failed(EtcdException.of(failure), seen)));
+            Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+            nextCheck = due ? seen.now().plus(interval) : nextCheck;
+            CompletionStage<MaintenanceStep> taken =
+                    defragmenter.quota(seen).thenApplyAsync(limit -> take(seen, limit, due), blocking);
+            getContext().pipeToSelf(taken, (step, why) -> why == null ? new Taken(step, seen) : new Failed(why, seen));
         }
         return this;
     }
@@ -99,7 +94,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
     private void reportQuota(Observation seen) {
         boolean serves = seen.peers().get(seen.self().address()) instanceof Serving;
         if (serves && !seen.now().isBefore(nextQuota)) {
-            nextQuota = seen.now().plus(betweenLooks);
+            nextQuota = seen.now().plus(interval);
             defragmenter.quota(seen).thenAccept(quota);
         }
     }
@@ -108,16 +103,9 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         return SeenCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
     }
 
-    private CompletionStage<MaintenanceStep> step(Observation seen, boolean due) {
-        Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        return defragmenter
-                .quota(seen)
-                .thenApplyAsync(
-                        quota -> defragmenter.takeNext(
-                                seen,
-                                now -> next(now, quota, due),
-                                step -> log.info("decided to {} (rule {})", step, Rule.DEFRAGMENT)),
-                        blocking);
+    private MaintenanceStep take(Observation seen, OptionalLong quota, boolean due) {
+        return defragmenter.takeNext(
+                seen, now -> next(now, quota, due), step -> log.info("decided to {} (rule {})", step, Rule.DEFRAGMENT));
     }
 
     /** etcd may not know yet what is free, so one member tries. Its database then shows whether the others should follow. */
@@ -127,26 +115,22 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         return tries ? Defragmentation.next(seen, (member, database) -> true) : next;
     }
 
-    private Behavior<Command> onEnded(Ended ended) {
+    private Behavior<Command> onTaken(MaintenanceStep step, Observation seen) {
         busy = false;
-        ended.action().run();
-        return this;
-    }
-
-    private void taken(MaintenanceStep step, Observation seen) {
         failed = false;
         log.debug("the last step was to {} (rule {})", step, Rule.DEFRAGMENT);
         boolean waits = step instanceof Wait;
         unfinished = !waits && !(step instanceof Nothing);
-        nextLook = waits && noSpace(seen) ? Instant.MIN : nextLook;
+        nextCheck = waits && noSpace(seen) ? Instant.MIN : nextCheck;
+        return this;
     }
 
-    private void failed(EtcdException why, Observation seen) {
+    private Behavior<Command> onFailed(Failed message) {
+        busy = false;
         failed = true;
-        nextLook = seen.now().plus(betweenLooks);
-        log.warn(
-                "cannot defragment etcd's databases: {}; trying again in {}",
-                why.getMessage(),
-                Describe.duration(betweenLooks));
+        nextCheck = message.seen().now().plus(interval);
+        String why = EtcdException.of(message.why()).detail();
+        log.warn("cannot defragment etcd's databases: {}; trying again in {}", why, Describe.duration(interval));
+        return this;
     }
 }

@@ -7,11 +7,8 @@ import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.PeerState;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -70,18 +67,6 @@ public interface EtcdClient {
      */
     default CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
         return probe(peer, deadline);
-    }
-
-    /** Probes several peers at once, each with its own deadline. */
-    default CompletionStage<Map<Endpoint, PeerState>> probe(Map<Endpoint, Duration> peers) {
-        Map<Endpoint, CompletableFuture<PeerState>> asked = new LinkedHashMap<>();
-        peers.forEach((peer, deadline) -> asked.put(peer, probe(peer, deadline).toCompletableFuture()));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    Map<Endpoint, PeerState> states = new LinkedHashMap<>();
-                    asked.forEach((peer, answer) -> states.put(peer, answer.join()));
-                    return states;
-                });
     }
 
     /**

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 public final class EtcdException extends RuntimeException {
     public enum Kind {
         CONNECTION_REFUSED(true),
-        /** No connection: a firewall, no such host, no route. Nothing was done. */
+        /** No connection: a firewall, no such host, no route. */
         NO_CONNECTION(true),
         TLS(true),
         /** No answer in time. etcd may have done it or may still do it. */
@@ -17,24 +17,24 @@ public final class EtcdException extends RuntimeException {
         BROKEN(false),
         /** The answer is not from etcd. */
         GARBLED(false),
-        /** A login or permission is missing. Nothing was done. */
+        /** A login or permission is missing. */
         DENIED(true),
-        /** This etcd does not support the call. Nothing was done. */
+        /** This etcd does not support the call. */
         UNSUPPORTED(true),
         INVALID(true),
-        /** A member has this peer URL already. Nothing was done. */
+        /** A member has this peer URL already. */
         DUPLICATE_URL(true),
-        /** The member does not exist, or was removed. Nothing was done. */
+        /** The member does not exist, or was removed. */
         NOT_FOUND(true),
         NOT_A_LEARNER(true),
-        /** etcd refuses the change for now. Nothing was done. */
+        /** etcd refuses the change for now. */
         NOT_NOW(true),
         NO_SPACE(true),
         /** The v2 API refused without a reason, probably without doing anything. */
         REFUSED_WITHOUT_REASON(false),
-        /** Only a voter can answer this. Nothing was done. */
+        /** Only a voter can answer this. */
         LEARNER(true),
-        /** The cluster version does not support the call yet. Nothing was done. */
+        /** The cluster version does not support the call yet. */
         NOT_CAPABLE(true),
         /** The JSON gateway cannot reach its own etcd. */
         GATEWAY(false),
@@ -63,6 +63,10 @@ public final class EtcdException extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    String detail() {
+        return String.valueOf(getMessage());
     }
 
     public static <T> T await(CompletionStage<T> call) {

@@ -11,11 +11,9 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -28,76 +26,63 @@ import java.util.stream.Collectors;
  *   <li>Ask both who leads, unless etcd refused.
  * </ol>
  */
-final class LeadershipTransfer extends Work {
-    private final EtcdClient client;
-    private final Pause pause;
+final class LeadershipTransfer extends ChangeAttempt {
     private final Member to;
-    private final ClusterView basis;
     private final Endpoint leader;
-    private final Duration probeDeadline;
 
-    LeadershipTransfer(
-            EtcdClient client, Pause pause, Member to, ClusterView basis, Endpoint leader, Duration probeDeadline) {
-        this.client = client;
-        this.pause = pause;
+    LeadershipTransfer(Context context, Member to, ClusterView basis, Endpoint leader) {
+        super(context, basis);
         this.to = to;
-        this.basis = basis;
         this.leader = leader;
-        this.probeDeadline = probeDeadline;
     }
 
     @Override
     CompletionStage<ChangeOutcome> begin() {
-        return look(ClientUrls.of(to, List.of(leader))).thenCompose(this::move);
+        return probeNextLeaderAnd(List.of()).thenCompose(this::transfer);
     }
 
-    private CompletionStage<ChangeOutcome> move(List<PeerState> seen) {
-        Optional<Serving> heir = basis.servingAmong(seen)
+    private CompletionStage<ChangeOutcome> transfer(List<PeerState> seen) {
+        Optional<Serving> next = basis.servingAmong(seen)
                 .filter(it -> it.self().equals(to.id()) && it.healthy() && !it.learner())
                 .findFirst();
-        if (heir.isEmpty()) {
-            return done(new Refused(to + " cannot become the leader now: " + describe(seen), false));
+        if (next.isEmpty()) {
+            return refuseForNow(to + " cannot become the leader now: " + describe(seen));
         }
-        if (heir.get().leads()) {
+        if (next.get().leads()) {
             return done(new Changed(basis.members(), to + " is already the leader"));
         }
         if (!maySend()) {
-            return done(new Refused("timed out before it was sent", false));
+            return refuseForNow("timed out before it was sent");
         }
-        return client.transferLeadership(leader, to.id())
-                .handle((moved, failure) ->
-                        failure == null ? whoLeads("etcd confirmed it") : judge(EtcdException.of(failure)))
-                .thenCompose(stage -> stage);
+        return Stages.branch(
+                client.transferLeadership(leader, to.id()), done -> readBack("etcd confirmed it"), this::failed);
     }
 
-    private CompletionStage<ChangeOutcome> judge(EtcdException why) {
-        if (why.kind().nothingDone()) {
-            // Never permanent, because a leader can also be removed without a transfer.
-            return done(new Refused(message(why), false));
-        }
-        return pause.of(LockedChange.LONGER_THAN_AN_ELECTION).thenCompose(passed -> whoLeads(message(why)));
+    private CompletionStage<ChangeOutcome> failed(EtcdException why) {
+        // A refusal is never permanent, because a leader can also be removed without a transfer.
+        return why.kind().nothingDone()
+                ? refuseForNow(why.detail())
+                : after(LONGER_THAN_AN_ELECTION, () -> readBack(why.detail()));
     }
 
-    private CompletionStage<ChangeOutcome> whoLeads(String after) {
-        Set<Endpoint> both = new LinkedHashSet<>(ClientUrls.of(to, List.of(leader)));
-        both.add(leader);
-        return look(both).thenApply(seen -> {
-            Set<MemberId> leaders = basis.servingAmong(seen)
-                    .flatMap(it -> it.leader().stream())
-                    .collect(Collectors.toCollection(LinkedHashSet::new));
+    private CompletionStage<ChangeOutcome> readBack(String after) {
+        return probeNextLeaderAnd(List.of(leader)).thenApply(seen -> {
+            List<MemberId> leaders =
+                    basis.servingAmong(seen).flatMap(it -> it.leader().stream()).toList();
             if (leaders.contains(to.id())) {
                 return new Changed(basis.members(), to + " is the leader; " + after);
             }
             return leaders.isEmpty()
                     ? new Uncertain("no member reported the leader; " + after)
-                    : new Refused(leaders.iterator().next() + " is the leader, not " + to + "; " + after, false);
+                    : new Refused(leaders.get(0) + " is the leader, not " + to + "; " + after, false);
         });
     }
 
-    private CompletionStage<List<PeerState>> look(Set<Endpoint> places) {
-        Map<Endpoint, Duration> asked = new LinkedHashMap<>();
-        places.forEach(place -> asked.put(place, probeDeadline));
-        return client.probe(asked).thenApply(seen -> List.copyOf(seen.values()));
+    private CompletionStage<List<PeerState>> probeNextLeaderAnd(List<Endpoint> others) {
+        Map<Endpoint, Duration> peers = new LinkedHashMap<>();
+        ClientUrls.of(to, List.of(leader)).forEach(peer -> peers.put(peer, context.probeDeadline()));
+        others.forEach(peer -> peers.put(peer, context.probeDeadline()));
+        return probe(peers);
     }
 
     private static String describe(List<PeerState> seen) {

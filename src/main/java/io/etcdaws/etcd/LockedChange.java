@@ -29,13 +29,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one change of the membership. It never blocks and measures time only with {@link Pause}, so that the simulator
+ * Makes one change of the membership. It never blocks and measures time only with its context, so that the simulator
  * can run it.
  *
  * <ol>
@@ -54,11 +55,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Release the lock.
  * </ol>
  */
-final class LockedChange extends Work {
+final class LockedChange extends ChangeAttempt {
     private static final Logger log = LoggerFactory.getLogger(LockedChange.class);
-
-    /** Elections took up to 2.9 s in measurements. */
-    static final Duration LONGER_THAN_AN_ELECTION = Duration.ofSeconds(3);
 
     private static final Duration TEN_HEARTBEATS = Duration.ofSeconds(1);
 
@@ -76,39 +74,14 @@ final class LockedChange extends Work {
      */
     private record Route(Endpoint sender, Optional<MemberId> senderId, Optional<Endpoint> removed) {}
 
-    private final EtcdClient client;
-    private final Pause pause;
-    private final String holder;
     private final MembershipChange change;
-    private final ClusterView basis;
     private final List<Endpoint> via;
-    private final Duration probeDeadline;
-    private final Set<Lock> unreleased;
     private volatile Supplier<Duration> sinceLockWasAsked = () -> Duration.ZERO;
 
-    /**
-     * Prepares a change.
-     *
-     * @param probeDeadline the timeout of the last probe
-     * @param unreleased locks that may still be held; updated here, thread-safe
-     */
-    LockedChange(
-            EtcdClient client,
-            Pause pause,
-            String holder,
-            MembershipChange change,
-            ClusterView basis,
-            List<Endpoint> via,
-            Duration probeDeadline,
-            Set<Lock> unreleased) {
-        this.client = client;
-        this.pause = pause;
-        this.holder = holder;
+    LockedChange(Context context, MembershipChange change, ClusterView basis, List<Endpoint> via) {
+        super(context, basis);
         this.change = change;
-        this.basis = basis;
         this.via = List.copyOf(via);
-        this.probeDeadline = probeDeadline;
-        this.unreleased = unreleased;
     }
 
     @Override
@@ -116,7 +89,7 @@ final class LockedChange extends Work {
         if (change instanceof Update update && isLearner(update.member())) {
             return done(new Refused("etcd would make the learner a voter if its peer URL changed", true));
         }
-        return findRoute(0, Optional.empty(), List.of());
+        return findRoute(0, Optional.empty(), "");
     }
 
     private boolean isLearner(Member member) {
@@ -124,40 +97,38 @@ final class LockedChange extends Work {
                 || basis.members().stream().anyMatch(it -> it.id().equals(member.id()) && it.learner());
     }
 
-    /** Logs each step. Crash tests stop the process at these lines. */
     private static void passed(String step) {
         log.debug("membership change: {}", step);
     }
 
-    private CompletionStage<ChangeOutcome> findRoute(int next, Optional<Endpoint> removed, List<String> passedOver) {
+    private CompletionStage<ChangeOutcome> findRoute(int next, Optional<Endpoint> removed, String skipped) {
         if (next == via.size()) {
-            return done(noRoute(removed, passedOver));
+            return removed.isPresent() && basis.voters().size() == 1
+                    ? done(new Refused("the last voter cannot be removed", true))
+                    : refuseForNow("no healthy voter accepts the request to " + change + skipped);
         }
         Endpoint candidate = via.get(next);
-        return client.members(candidate, false)
-                .handle((list, failure) -> {
-                    if (failure != null) {
-                        return findRoute(next + 1, removed, plus(passedOver, message(failure)));
-                    }
+        Function<String, CompletionStage<ChangeOutcome>> skip =
+                why -> findRoute(next + 1, removed, skipped + (skipped.isEmpty() ? ": " : "; ") + why);
+        return Stages.branch(
+                client.members(candidate, false),
+                list -> {
                     if (!isOfThisCluster(list)) {
-                        return findRoute(
-                                next + 1,
-                                removed,
-                                plus(passedOver, candidate + " belongs to another cluster, " + list.cluster()));
+                        return skip.apply(candidate + " belongs to another cluster, " + list.cluster());
                     }
-                    if (list.answeredBy().filter(this::isRemoved).isPresent()) {
-                        return findRoute(next + 1, Optional.of(candidate), passedOver);
+                    if (isFromRemovedMember(list)) {
+                        return findRoute(next + 1, Optional.of(candidate), skipped);
                     }
                     Route route = new Route(candidate, list.answeredBy(), removed);
                     return releaseEarlier(candidate).thenCompose(ignored -> lock(route));
-                })
-                .thenCompose(stage -> stage);
+                },
+                why -> skip.apply(why.detail()));
     }
 
     /** Otherwise this process would wait for its own lock. */
     private CompletionStage<Void> releaseEarlier(Endpoint sender) {
         CompletionStage<Void> released = CompletableFuture.completedFuture(null);
-        for (Lock lock : unreleased) {
+        for (Lock lock : context.unreleased()) {
             released = released.thenCompose(ignored -> release(sender, lock).exceptionally(failure -> null));
         }
         return released;
@@ -165,50 +136,37 @@ final class LockedChange extends Work {
 
     /** Waits briefly. An unconfirmed release is retried before the next change. */
     private CompletionStage<Void> release(Endpoint sender, Lock lock) {
-        unreleased.add(lock);
+        context.unreleased().add(lock);
         return client.unlock(sender, lock)
-                .thenAccept(done -> unreleased.remove(lock))
-                .acceptEither(pause.of(LONGEST_RELEASE), done -> {});
-    }
-
-    private ChangeOutcome noRoute(Optional<Endpoint> removed, List<String> passedOver) {
-        if (removed.isPresent() && basis.voters().size() == 1) {
-            return new Refused("the last voter cannot be removed", true);
-        }
-        String reasons = passedOver.isEmpty() ? "" : ": " + String.join("; ", passedOver);
-        return new Refused("no healthy voter accepts the request to " + change + reasons, false);
+                .thenAccept(done -> context.unreleased().remove(lock))
+                .acceptEither(context.pause().apply(LONGEST_RELEASE), done -> {});
     }
 
     private CompletionStage<ChangeOutcome> lock(Route route) {
-        sinceLockWasAsked = pause.elapsedTime().start();
-        return client.lock(route.sender(), holder)
-                .handle((attempt, failure) -> {
-                    if (failure != null) {
-                        EtcdException why = EtcdException.of(failure);
-                        return why.kind() == Kind.NO_SPACE && change.neverCostsQuorum(basis)
-                                ? check(route)
-                                : done(lockRefused(why));
-                    }
-                    if (attempt instanceof LockAttempt.HeldBy held) {
-                        return done(new Locked(held.holder()));
-                    }
-                    passed("locked");
-                    Lock lock = ((LockAttempt.Taken) attempt).lock();
-                    CompletionStage<ChangeOutcome> changed = check(route);
-                    // After a change that costs the leader, the release may hang. The result must not wait for it.
-                    return changed.handle((outcome, failed) -> release(route.sender(), lock))
-                            .thenCompose(released -> released)
-                            .handle((done, failed) -> {
-                                passed("unlocked");
-                                return changed;
-                            })
-                            .thenCompose(stage -> stage);
-                })
-                .thenCompose(stage -> stage);
+        sinceLockWasAsked = context.elapsedTime().start();
+        return Stages.branch(
+                client.lock(route.sender(), context.holder()),
+                attempt -> attempt instanceof LockAttempt.Taken taken
+                        ? underLock(route, taken.lock())
+                        : done(new Locked(((LockAttempt.HeldBy) attempt).holder())),
+                why -> why.kind() == Kind.NO_SPACE && change.neverCostsQuorum(basis)
+                        ? readList(route)
+                        : done(lockRefused(why)));
+    }
+
+    private CompletionStage<ChangeOutcome> underLock(Route route, Lock lock) {
+        passed("locked");
+        CompletionStage<ChangeOutcome> changed = readList(route);
+        // After a change that costs the leader, the release may hang. The result must not wait for it.
+        return Stages.optional(changed)
+                .thenCompose(ended -> release(route.sender(), lock))
+                .exceptionally(failure -> null)
+                .thenRun(() -> passed("unlocked"))
+                .thenCompose(released -> changed);
     }
 
     private static ChangeOutcome lockRefused(EtcdException failure) {
-        String message = "cannot lock the membership: " + failure.getMessage();
+        String message = "cannot lock the membership: " + failure.detail();
         return switch (failure.kind()) {
             case DENIED ->
                 new Refused(
@@ -220,29 +178,27 @@ final class LockedChange extends Work {
         };
     }
 
-    private CompletionStage<ChangeOutcome> check(Route route) {
-        return client.members(route.sender(), true)
-                .handle((list, failure) -> {
-                    if (failure != null) {
-                        return done(new Refused("cannot read the member list: " + message(failure), false));
-                    }
-                    if (change.isInEffect(list.members())) {
-                        return done(new Changed(list.members(), "nothing to do: the member list already shows it"));
-                    }
-                    if (!isOfThisCluster(list) || !shape(list.members()).equals(shape(basis.members()))) {
-                        return done(new Overtaken(list.members()));
-                    }
-                    passed("compared");
-                    return isCutOff()
-                            .thenCompose(cutOff -> cutOff
-                                    ? done(new Refused(
-                                            change
-                                                    + " is not safe: the member may serve, and only this node cannot reach it. Open"
-                                                    + " ports 2379 and 2380 between the two",
-                                            false))
-                                    : transferLeadership(route).thenCompose(ignored -> lookAgain(route)));
-                })
-                .thenCompose(stage -> stage);
+    private CompletionStage<ChangeOutcome> readList(Route route) {
+        return Stages.branch(
+                client.members(route.sender(), true),
+                list -> compare(route, list),
+                why -> refuseForNow("cannot read the member list: " + why.detail()));
+    }
+
+    private CompletionStage<ChangeOutcome> compare(Route route, MemberList list) {
+        if (change.isInEffect(list.members())) {
+            return done(new Changed(list.members(), "nothing to do: the member list already shows it"));
+        }
+        if (!isOfThisCluster(list) || !shape(list.members()).equals(shape(basis.members()))) {
+            return done(new Overtaken(list.members()));
+        }
+        passed("compared");
+        String unsafe = change + " is not safe: the member may serve, and only this node cannot reach it. Open"
+                + " ports 2379 and 2380 between the two";
+        return isCutOff()
+                .thenCompose(cutOff -> cutOff
+                        ? refuseForNow(unsafe)
+                        : transferLeadership(route).thenCompose(ignored -> probeAgain(route)));
     }
 
     /** Whether only this node cannot reach the member that is to be removed, according to the leader. */
@@ -251,8 +207,7 @@ final class LockedChange extends Work {
             return CompletableFuture.completedFuture(false);
         }
         return receivedByLeader(remove.member())
-                .thenCompose(before -> pause.of(TEN_HEARTBEATS)
-                        .thenCompose(passed -> receivedByLeader(remove.member()))
+                .thenCompose(before -> after(TEN_HEARTBEATS, () -> receivedByLeader(remove.member()))
                         .thenApply(after -> remove.mayServe(before, after)));
     }
 
@@ -266,9 +221,8 @@ final class LockedChange extends Work {
     }
 
     private CompletionStage<Void> transferLeadership(Route route) {
-        boolean liveLeader = change instanceof Remove remove
-                && basis.leader().filter(remove.member().id()::equals).isPresent()
-                && basis.healthy(remove.member());
+        boolean liveLeader =
+                change instanceof Remove remove && basis.leads(remove.member()) && basis.healthy(remove.member());
         if (!liveLeader || route.removed().isEmpty() || route.senderId().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -277,18 +231,17 @@ final class LockedChange extends Work {
                 .handle((moved, failure) -> null);
     }
 
-    private CompletionStage<ChangeOutcome> lookAgain(Route route) {
+    private CompletionStage<ChangeOutcome> probeAgain(Route route) {
         passed("transferred");
-        Supplier<Duration> sinceLook = pause.elapsedTime().start();
+        Supplier<Duration> sinceLook = context.elapsedTime().start();
         QuorumCheck check = new QuorumCheck(change, basis);
-        return client.probe(peersToProbe(check))
-                .thenApply(states -> check.objection(List.copyOf(states.values())))
-                .thenApply(objection -> objection.or(() -> tooOld(sinceLook.get())))
-                .thenCompose(
-                        objection -> objection.isPresent() ? done(new Refused(objection.get(), false)) : make(route));
+        return probe(peersToProbe(check))
+                .thenApply(states -> check.objection(states).or(() -> tooOld(sinceLook.get())))
+                .thenCompose(objection -> objection.isPresent() ? refuseForNow(objection.get()) : send(route));
     }
 
     private Map<Endpoint, Duration> peersToProbe(QuorumCheck check) {
+        Duration probeDeadline = context.probeDeadline();
         Map<Endpoint, Duration> peers = new LinkedHashMap<>();
         via.forEach(peer -> peers.put(peer, probeDeadline));
         if (change instanceof Promote promote) {
@@ -302,7 +255,7 @@ final class LockedChange extends Work {
 
     /** Why the probe or the lock is too old; empty if they are not. */
     private Optional<String> tooOld(Duration look) {
-        if (look.compareTo(probeDeadline.multipliedBy(2)) > 0) {
+        if (look.compareTo(context.probeDeadline().multipliedBy(2)) > 0) {
             return Optional.of("the last probe of the voters is " + look.toMillis() + " ms old, so this process was"
                     + " probably paused; nothing was changed");
         }
@@ -312,49 +265,42 @@ final class LockedChange extends Work {
                 : Optional.of("the lock may have expired after " + lock.toMillis() + " ms; nothing was changed");
     }
 
-    private CompletionStage<ChangeOutcome> make(Route route) {
+    private CompletionStage<ChangeOutcome> send(Route route) {
         if (!maySend()) {
-            return done(new Refused("timed out before it was sent", false));
+            return refuseForNow("timed out before it was sent");
         }
         passed("checked");
         CompletionStage<List<Member>> answer = client.change(route.sender(), change);
         passed("sent");
-        return answer.handle((after, failure) -> failure == null ? confirmed(route, after) : judge(route, failure))
-                .thenCompose(stage -> stage);
+        return Stages.branch(answer, after -> confirmed(route, after), why -> failed(route, why));
     }
 
     private CompletionStage<ChangeOutcome> confirmed(Route route, List<Member> after) {
         passed("read back");
+        String unseen = route.sender() + " confirmed it, but its member list does not show it";
         return change.isInEffect(after)
                 ? done(new Changed(after, "etcd at " + route.sender() + " confirmed it"))
-                : settle(
-                        route,
-                        new EtcdException(
-                                Kind.UNDECIDED,
-                                route.sender() + " confirmed it, but its member list does not show it"));
+                : readBackLater(route, new EtcdException(Kind.UNDECIDED, unseen));
     }
 
-    private CompletionStage<ChangeOutcome> judge(Route route, Throwable failure) {
-        EtcdException why = EtcdException.of(failure);
+    private CompletionStage<ChangeOutcome> failed(Route route, EtcdException why) {
         return switch (why.kind()) {
             // Another node may have made the change.
             case DUPLICATE_URL, NOT_A_LEARNER -> readBack(route, why);
             case NOT_FOUND ->
                 change instanceof Add
-                        ? done(new Refused(
-                                "etcd confuses it with a member that was removed in the same second: "
-                                        + why.getMessage(),
-                                false))
+                        ? refuseForNow(
+                                "etcd confuses it with a member that was removed in the same second: " + why.detail())
                         : readBack(route, why);
-            case DENIED, UNSUPPORTED, INVALID -> done(new Refused(message(why), true));
+            case DENIED, UNSUPPORTED, INVALID -> done(new Refused(why.detail(), true));
             case NOT_NOW, NO_SPACE, NOT_CAPABLE, LEARNER, CONNECTION_REFUSED, NO_CONNECTION, TLS ->
-                done(new Refused(message(why), false));
-            case TIMED_OUT, BROKEN, GARBLED, GATEWAY, UNDECIDED, REFUSED_WITHOUT_REASON -> settle(route, why);
+                refuseForNow(why.detail());
+            case TIMED_OUT, BROKEN, GARBLED, GATEWAY, UNDECIDED, REFUSED_WITHOUT_REASON -> readBackLater(route, why);
         };
     }
 
-    private CompletionStage<ChangeOutcome> settle(Route route, EtcdException why) {
-        return pause.of(LONGER_THAN_AN_ELECTION).thenCompose(ignored -> readBack(route, why));
+    private CompletionStage<ChangeOutcome> readBackLater(Route route, EtcdException why) {
+        return after(LONGER_THAN_AN_ELECTION, () -> readBack(route, why));
     }
 
     private CompletionStage<ChangeOutcome> readBack(Route route, EtcdException why) {
@@ -375,12 +321,11 @@ final class LockedChange extends Work {
         }
         Endpoint witness = witnesses.get(next);
         return bestList(witness).thenCompose(list -> {
-            Optional<MemberList> usable = list.filter(it -> isOfThisCluster(it)
-                    && it.answeredBy().filter(this::isRemoved).isEmpty());
+            Optional<MemberList> usable = list.filter(it -> isOfThisCluster(it) && !isFromRemovedMember(it));
             if (usable.filter(it -> change.isInEffect(it.members())).isPresent()) {
                 return done(new Changed(
                         usable.get().members(),
-                        "the member list of " + witness + " shows it, although: " + why.getMessage()));
+                        "the member list of " + witness + " shows it, although: " + why.detail()));
             }
             if (usable.filter(MemberList::quorumRead).isPresent()) {
                 return done(notSeen(why, usable));
@@ -391,13 +336,8 @@ final class LockedChange extends Work {
 
     /** The list that a quorum confirmed, or else the member's own. */
     private CompletionStage<Optional<MemberList>> bestList(Endpoint witness) {
-        return client.members(witness, true)
-                .handle((list, failure) -> failure == null
-                        ? CompletableFuture.completedFuture(Optional.of(list))
-                        : client.members(witness, false)
-                                .handle((own, again) ->
-                                        again == null ? Optional.of(own) : Optional.<MemberList>empty()))
-                .thenCompose(stage -> stage);
+        return Stages.optional(
+                client.members(witness, true).exceptionallyCompose(failure -> client.members(witness, false)));
     }
 
     private ChangeOutcome notSeen(EtcdException why, Optional<MemberList> list) {
@@ -407,9 +347,9 @@ final class LockedChange extends Work {
         if (proven || harmless) {
             return list.isPresent() && !shape(list.get().members()).equals(shape(basis.members()))
                     ? new Overtaken(list.get().members())
-                    : new Refused(message(why), false);
+                    : new Refused(why.detail(), false);
         }
-        return new Uncertain(message(why) + "; "
+        return new Uncertain(why.detail() + "; "
                 + (list.isPresent() ? "the member lists do not show it yet" : "no member list could be read"));
     }
 
@@ -417,8 +357,8 @@ final class LockedChange extends Work {
         return list.cluster().equals(basis.id());
     }
 
-    private boolean isRemoved(MemberId id) {
-        return change instanceof Remove remove && remove.member().id().equals(id);
+    private boolean isFromRemovedMember(MemberList list) {
+        return change instanceof Remove && list.answeredBy().equals(change.changedMember());
     }
 
     /** The parts of a member list that matter. Names and client URLs may change at a restart. */
@@ -426,11 +366,5 @@ final class LockedChange extends Work {
         return members.stream()
                 .map(it -> List.<Object>of(it.id(), Set.copyOf(it.peerUrlTexts()), it.learner()))
                 .collect(Collectors.toSet());
-    }
-
-    private static List<String> plus(List<String> list, String one) {
-        List<String> longer = new ArrayList<>(list);
-        longer.add(one);
-        return longer;
     }
 }

@@ -7,9 +7,11 @@ import io.etcdaws.membership.MembershipChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -17,7 +19,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 
 /** Makes membership changes and leadership transfers, one at a time and with a timeout. Replies once to each request. */
 public final class MembershipChanger extends AbstractBehavior<MembershipChanger.Command> {
@@ -45,24 +46,20 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
     public record TransferLeadership(Member to, ClusterView basis, Endpoint leader, ActorRef<ChangeOutcome> replyTo)
             implements Command {}
 
-    private record Ended(Work work, ChangeOutcome outcome) implements Command {}
+    private record Ended(ChangeAttempt attempt, ChangeOutcome outcome) implements Command {}
 
-    private record DeadlinePassed(Work work) implements Command {}
+    private record DeadlinePassed(ChangeAttempt attempt) implements Command {}
 
-    private record Running(Work work, ActorRef<ChangeOutcome> replyTo) {}
+    private record Running(ChangeAttempt attempt, ActorRef<ChangeOutcome> replyTo) {}
 
     /** The most calls of a change that may each time out. */
     private static final int CALLS = 10;
 
-    private static final Duration LONGEST_LAST_LOOK = Duration.ofSeconds(2);
+    private static final Duration LONGEST_PROBE = Duration.ofSeconds(2);
 
     private final TimerScheduler<Command> timers;
-    private final EtcdClient client;
-    private final String holder;
-    private final Duration lastLook;
+    private final ChangeAttempt.Context shared;
     private final Duration deadline;
-    private final Pause pause;
-    private final Set<EtcdClient.Lock> unreleased = ConcurrentHashMap.newKeySet();
     private Optional<Running> running = Optional.empty();
 
     private MembershipChanger(
@@ -73,12 +70,11 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
             Duration changeTimeout,
             ElapsedTime elapsedTime) {
         super(context);
+        Duration probe = changeTimeout.compareTo(LONGEST_PROBE) < 0 ? changeTimeout : LONGEST_PROBE;
         this.timers = timers;
-        this.client = client;
-        this.holder = holder;
-        this.lastLook = changeTimeout.compareTo(LONGEST_LAST_LOOK) < 0 ? changeTimeout : LONGEST_LAST_LOOK;
-        this.deadline = changeTimeout.multipliedBy(CALLS).plus(LockedChange.LONGER_THAN_AN_ELECTION);
-        this.pause = Pause.on(context.getSystem(), elapsedTime);
+        this.shared = new ChangeAttempt.Context(
+                client, this::pause, elapsedTime, probe, holder, ConcurrentHashMap.newKeySet());
+        this.deadline = changeTimeout.multipliedBy(CALLS).plus(ChangeAttempt.LONGER_THAN_AN_ELECTION);
     }
 
     /** The timeout is that of each call; a whole change may take several times longer. */
@@ -93,52 +89,51 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         return newReceiveBuilder()
                 .onMessage(Apply.class, this::onApply)
                 .onMessage(TransferLeadership.class, this::onTransfer)
-                .onMessage(Ended.class, ended -> finish(ended.work(), ended.outcome()))
+                .onMessage(Ended.class, ended -> finish(ended.attempt(), ended.outcome()))
                 .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
                 .onSignal(PostStop.class, this::onPostStop)
                 .build();
     }
 
-    private Behavior<Command> onApply(Apply message) {
-        return begin(
-                new LockedChange(
-                        client, pause, holder, message.change(), message.basis(), message.via(), lastLook, unreleased),
-                message.replyTo());
+    private Behavior<Command> onApply(Apply apply) {
+        return begin(new LockedChange(shared, apply.change(), apply.basis(), apply.via()), apply.replyTo());
     }
 
-    private Behavior<Command> onTransfer(TransferLeadership message) {
-        return begin(
-                new LeadershipTransfer(client, pause, message.to(), message.basis(), message.leader(), lastLook),
-                message.replyTo());
+    private Behavior<Command> onTransfer(TransferLeadership asked) {
+        return begin(new LeadershipTransfer(shared, asked.to(), asked.basis(), asked.leader()), asked.replyTo());
     }
 
-    private Behavior<Command> begin(Work work, ActorRef<ChangeOutcome> replyTo) {
+    /** Called from any thread. */
+    private CompletionStage<Void> pause(Duration duration) {
+        ActorSystem<?> system = getContext().getSystem();
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        system.scheduler().scheduleOnce(duration, () -> passed.complete(null), system.executionContext());
+        return passed;
+    }
+
+    private Behavior<Command> begin(ChangeAttempt attempt, ActorRef<ChangeOutcome> replyTo) {
         if (running.isPresent()) {
             replyTo.tell(new ChangeOutcome.Refused("this node is already making another change", false));
             return this;
         }
-        running = Optional.of(new Running(work, replyTo));
-        timers.startSingleTimer(new DeadlinePassed(work), deadline);
-        getContext().pipeToSelf(work.run(), (outcome, failure) -> new Ended(work, outcome(outcome, failure)));
+        running = Optional.of(new Running(attempt, replyTo));
+        timers.startSingleTimer(new DeadlinePassed(attempt), deadline);
+        getContext().pipeToSelf(attempt.run(), (outcome, neverFails) -> new Ended(attempt, outcome));
         return this;
-    }
-
-    private static ChangeOutcome outcome(@Nullable ChangeOutcome outcome, @Nullable Throwable failure) {
-        return outcome != null ? outcome : new ChangeOutcome.Uncertain("unexpected: " + failure);
     }
 
     private Behavior<Command> onDeadlinePassed(DeadlinePassed message) {
         String tooLong = "not finished within " + deadline.toSeconds() + " s";
         return finish(
-                message.work(),
-                message.work().abandon()
+                message.attempt(),
+                message.attempt().abandon()
                         ? new ChangeOutcome.Refused(tooLong + "; it was not sent", false)
                         : new ChangeOutcome.Uncertain(tooLong + "; it was sent"));
     }
 
-    private Behavior<Command> finish(Work work, ChangeOutcome outcome) {
-        // Work that timed out still ends later.
-        running.filter(it -> it.work() == work).ifPresent(it -> {
+    private Behavior<Command> finish(ChangeAttempt attempt, ChangeOutcome outcome) {
+        // An attempt that timed out still ends later.
+        running.filter(it -> it.attempt() == attempt).ifPresent(it -> {
             timers.cancelAll();
             running = Optional.empty();
             it.replyTo().tell(outcome);
@@ -147,7 +142,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
     }
 
     private Behavior<Command> onPostStop(PostStop signal) {
-        running.ifPresent(it -> it.work().abandon());
+        running.ifPresent(it -> it.attempt().abandon());
         return this;
     }
 }

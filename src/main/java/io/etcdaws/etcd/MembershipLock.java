@@ -19,14 +19,10 @@ public final class MembershipLock implements AutoCloseable {
     private MembershipLock(HttpEtcdClient client, Endpoint via, String holder, boolean neededIfFull) {
         this.client = client;
         this.via = via;
-        this.attempt = attempt(client, via, holder, neededIfFull);
+        this.attempt = attempt(holder, neededIfFull);
     }
 
-    /**
-     * Tries once.
-     *
-     * @param holder shown to others that want it
-     */
+    /** Other nodes that want the lock see the holder. */
     public static MembershipLock tryOnce(HttpEtcdClient client, Endpoint via, String holder) {
         return new MembershipLock(client, via, holder, true);
     }
@@ -36,8 +32,7 @@ public final class MembershipLock implements AutoCloseable {
         return new MembershipLock(client, via, holder, false);
     }
 
-    private static Optional<LockAttempt> attempt(
-            HttpEtcdClient client, Endpoint via, String holder, boolean neededIfFull) {
+    private Optional<LockAttempt> attempt(String holder, boolean neededIfFull) {
         try {
             return Optional.of(EtcdException.await(client.lock(via, holder, TIME_TO_LIVE)));
         } catch (EtcdException e) {
@@ -66,10 +61,7 @@ public final class MembershipLock implements AutoCloseable {
     public void close() {
         if (attempt.isPresent() && attempt.get() instanceof LockAttempt.Taken taken) {
             // If this fails, the lock expires by itself.
-            client.unlock(via, taken.lock())
-                    .exceptionally(failure -> null)
-                    .toCompletableFuture()
-                    .join();
+            EtcdException.await(client.unlock(via, taken.lock()).exceptionally(failure -> null));
         }
     }
 }

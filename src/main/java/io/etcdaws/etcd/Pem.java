@@ -2,210 +2,192 @@ package io.etcdaws.etcd;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.Objects;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/** Reads PEM files as openssl and cfssl write them, with several blocks and comments. */
-final class Pem {
+/** A PEM file as openssl and cfssl write it, with several blocks and comments. */
+record Pem(Path file, String text) {
     private record Block(String label, String body) {}
 
     // RFC 7468. Text between the blocks is skipped.
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*(.*?)\\s*-----END \\1-----", Pattern.DOTALL);
 
-    private static final byte[] VERSION_ZERO = {0x02, 0x01, 0x00};
-    private static final byte[] OID_RSA = {
-        0x06, 0x09, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d, 0x01, 0x01, 0x01
-    };
-    private static final byte[] OID_EC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
-    private static final byte[] DER_NULL = {0x05, 0x00};
+    private static final byte[] VERSION_ZERO = HexFormat.of().parseHex("020100");
+    private static final byte[] OID_RSA_AND_NULL = HexFormat.of().parseHex("06092a864886f70d0101010500");
+    private static final byte[] OID_EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private static final int DER_SEQUENCE = 0x30;
     private static final int DER_OCTET_STRING = 0x04;
     private static final int DER_OBJECT_IDENTIFIER = 0x06;
     private static final int DER_CURVE_OF_KEY = 0xa0;
 
-    private Pem() {}
-
-    /**
-     * Reads all certificates.
-     *
-     * @throws CredentialsException if there is none; the message continues "{@code the file …}"
-     */
-    static List<X509Certificate> certificates(String text) throws CredentialsException {
+    /** At least one. */
+    List<X509Certificate> certificates() throws CredentialsException {
         List<X509Certificate> found = new ArrayList<>();
-        for (Block block : blocks(text)) {
+        for (Block block : blocks()) {
             if (block.label().equals("CERTIFICATE") || block.label().equals("X509 CERTIFICATE")) {
                 found.add(certificate(block));
             }
         }
         if (found.isEmpty()) {
-            throw new CredentialsException("contains no PEM certificate" + describeContent(text));
+            throw missing("certificate");
         }
         return List.copyOf(found);
     }
 
-    /**
-     * Reads PKCS#8, PKCS#1 or SEC1.
-     *
-     * @throws CredentialsException if there is no usable key; the message continues "{@code the file …}"
-     */
-    static PrivateKey privateKey(String text) throws CredentialsException {
-        byte @Nullable [] curve = null;
-        for (Block block : blocks(text)) {
+    /** Reads PKCS#8, PKCS#1 or SEC1. */
+    PrivateKey privateKey() throws CredentialsException {
+        byte[] curve = {};
+        for (Block block : blocks()) {
             boolean key = block.label().endsWith("PRIVATE KEY");
             if (block.label().equals("ENCRYPTED PRIVATE KEY")
                     || (key && block.body().contains("ENCRYPTED"))) {
-                throw new CredentialsException(
-                        "contains an encrypted private key, which is not supported. Decrypt it: openssl pkey -in FILE"
-                                + " -out PLAIN");
+                throw invalid("an encrypted private key, which is not supported. Decrypt it: openssl pkey -in FILE"
+                        + " -out PLAIN");
             }
             if (block.label().equals("EC PARAMETERS")) {
                 curve = der(block);
             }
             if (key) {
-                return privateKey(block, Optional.ofNullable(curve));
+                return privateKey(block, curve);
             }
         }
-        throw new CredentialsException("contains no PEM private key" + describeContent(text));
+        throw missing("private key");
     }
 
-    private static PrivateKey privateKey(Block block, Optional<byte[]> curve) throws CredentialsException {
+    private PrivateKey privateKey(Block block, byte[] curve) throws CredentialsException {
         byte[] der = der(block);
         return switch (block.label()) {
-            case "PRIVATE KEY" -> decode(der, List.of("EC", "RSA", "EdDSA"));
-            case "RSA PRIVATE KEY" -> decode(pkcs8(concat(OID_RSA, DER_NULL), der), List.of("RSA"));
-            case "EC PRIVATE KEY" -> decode(pkcs8(concat(OID_EC, curveOf(der, curve)), der), List.of("EC"));
+            case "PRIVATE KEY" -> decode(der, "EC", "RSA", "EdDSA");
+            case "RSA PRIVATE KEY" -> decode(pkcs8(element(DER_SEQUENCE, OID_RSA_AND_NULL), der), "RSA");
+            case "EC PRIVATE KEY" -> decode(pkcs8(element(DER_SEQUENCE, OID_EC, curveOf(der, curve)), der), "EC");
             default ->
-                throw new CredentialsException("contains a key of the kind '" + block.label()
+                throw invalid("a key of the kind '" + block.label()
                         + "', which is not supported. Use PKCS#8, PKCS#1 (RSA) or SEC1 (EC)");
         };
     }
 
-    private static PrivateKey decode(byte[] pkcs8, List<String> algorithms) throws CredentialsException {
-        PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8);
-        Exception last = new InvalidKeySpecException("no algorithm");
+    private PrivateKey decode(byte[] pkcs8, String... algorithms) throws CredentialsException {
+        String why = "";
         for (String algorithm : algorithms) {
             try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-            } catch (InvalidKeySpecException | NoSuchAlgorithmException e) {
-                last = e;
+                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            } catch (GeneralSecurityException e) {
+                why = e.getMessage();
             }
         }
-        throw new CredentialsException("contains an unreadable private key: " + last.getMessage(), last);
+        throw invalid("an unreadable private key: " + why);
     }
 
     /** Wraps an older form into PKCS#8. */
     private static byte[] pkcs8(byte[] algorithm, byte[] key) {
-        return element(
-                DER_SEQUENCE,
-                concat(concat(VERSION_ZERO, element(DER_SEQUENCE, algorithm)), element(DER_OCTET_STRING, key)));
+        return element(DER_SEQUENCE, VERSION_ZERO, algorithm, element(DER_OCTET_STRING, key));
     }
 
     /** The curve, from the key or from the parameters block before it. */
-    private static byte[] curveOf(byte[] sec1, Optional<byte[]> parameters) throws CredentialsException {
+    private byte[] curveOf(byte[] sec1, byte[] parameters) throws CredentialsException {
         try {
-            int at = contentOf(sec1, 0);
-            while (at < sec1.length) {
-                int content = contentOf(sec1, at);
-                int end = content + lengthOf(sec1, at);
-                if ((sec1[at] & 0xff) == DER_CURVE_OF_KEY && sec1[content] == DER_OBJECT_IDENTIFIER) {
-                    return Arrays.copyOfRange(sec1, content, end);
+            ByteBuffer fields =
+                    ByteBuffer.wrap(readContent(ByteBuffer.wrap(sec1).position(1)));
+            while (fields.hasRemaining()) {
+                int tag = fields.get() & 0xff;
+                byte[] content = readContent(fields);
+                if (tag == DER_CURVE_OF_KEY && isNamedCurve(content)) {
+                    return content;
                 }
-                at = end;
             }
-        } catch (IndexOutOfBoundsException e) {
-            throw new CredentialsException("contains an incomplete private key", e);
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw invalid("an incomplete private key");
         }
-        return parameters
-                .filter(der -> der.length > 0 && der[0] == DER_OBJECT_IDENTIFIER)
-                .orElseThrow(() -> new CredentialsException("contains an EC private key without its curve"));
+        if (!isNamedCurve(parameters)) {
+            throw invalid("an EC private key without its curve");
+        }
+        return parameters;
     }
 
-    private static int contentOf(byte[] der, int at) {
-        int first = der[at + 1] & 0xff;
-        return at + 2 + (first < 0x80 ? 0 : first & 0x7f);
+    private static boolean isNamedCurve(byte[] der) {
+        return der.length > 0 && der[0] == DER_OBJECT_IDENTIFIER;
     }
 
-    private static int lengthOf(byte[] der, int at) {
-        int first = der[at + 1] & 0xff;
-        if (first < 0x80) {
-            return first;
-        }
-        int length = 0;
-        for (int i = 0; i < (first & 0x7f); i++) {
-            length = (length << 8) | (der[at + 2 + i] & 0xff);
-        }
-        if (length < 0 || length > der.length) {
-            throw new IndexOutOfBoundsException("length " + length);
-        }
-        return length;
+    /** Reads the length and the content of an element. A long length begins with the number of its bytes. */
+    private static byte[] readContent(ByteBuffer der) {
+        int first = der.get() & 0xff;
+        return read(der, first < 0x80 ? first : new BigInteger(1, read(der, first & 0x7f)).intValue());
     }
 
-    private static byte[] element(int tag, byte[] content) {
+    private static byte[] read(ByteBuffer der, int count) {
+        byte[] bytes = new byte[Objects.checkIndex(count, der.remaining() + 1)];
+        der.get(bytes);
+        return bytes;
+    }
+
+    private static byte[] element(int tag, byte[]... parts) {
+        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(tag);
-        if (content.length < 0x80) {
-            out.write(content.length);
+        if (length < 0x80) {
+            out.write(length);
         } else {
-            int octets = (Integer.SIZE - Integer.numberOfLeadingZeros(content.length) + 7) / 8;
+            int octets = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 7) / 8;
             out.write(0x80 | octets);
-            for (int i = octets - 1; i >= 0; i--) {
-                out.write(content.length >>> (8 * i));
-            }
+            out.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array(), Integer.BYTES - octets, octets);
         }
-        out.writeBytes(content);
+        Arrays.stream(parts).forEach(out::writeBytes);
         return out.toByteArray();
     }
 
-    private static byte[] concat(byte[] first, byte[] second) {
-        byte[] both = Arrays.copyOf(first, first.length + second.length);
-        System.arraycopy(second, 0, both, first.length, second.length);
-        return both;
-    }
-
-    private static X509Certificate certificate(Block block) throws CredentialsException {
+    private X509Certificate certificate(Block block) throws CredentialsException {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der(block)));
         } catch (CertificateException e) {
-            throw new CredentialsException("contains an unreadable certificate: " + e.getMessage(), e);
+            throw invalid("an unreadable certificate: " + e.getMessage());
         }
     }
 
-    private static byte[] der(Block block) throws CredentialsException {
+    private byte[] der(Block block) throws CredentialsException {
         try {
             return Base64.getMimeDecoder().decode(block.body());
         } catch (IllegalArgumentException e) {
-            throw new CredentialsException("contains a block '" + block.label() + "' that is not base64", e);
+            throw invalid("a block '" + block.label() + "' that is not base64");
         }
     }
 
-    private static List<Block> blocks(String text) {
-        List<Block> blocks = new ArrayList<>();
-        Matcher matcher = BLOCK.matcher(text);
-        while (matcher.find()) {
-            blocks.add(new Block(matcher.group(1), matcher.group(2)));
-        }
-        return blocks;
+    private List<Block> blocks() {
+        return BLOCK.matcher(text)
+                .results()
+                .map(it -> new Block(it.group(1), it.group(2)))
+                .toList();
     }
 
-    private static String describeContent(String text) {
-        List<String> labels = blocks(text).stream().map(Block::label).toList();
-        return labels.isEmpty() ? "" : ", only " + String.join(", ", labels);
+    private CredentialsException missing(String what) {
+        List<String> labels = blocks().stream().map(Block::label).toList();
+        return invalid("no PEM " + what + (labels.isEmpty() ? "" : ", only " + String.join(", ", labels)));
+    }
+
+    private CredentialsException invalid(String content) {
+        return new CredentialsException("the file " + file + " contains " + content);
+    }
+
+    @Override
+    public String toString() {
+        return file.toString(); // no secrets
     }
 }

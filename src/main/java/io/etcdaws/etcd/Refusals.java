@@ -3,13 +3,13 @@ package io.etcdaws.etcd;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.etcd.EtcdException.Kind;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Recognizes etcd's errors by their messages, because the HTTP status differs between versions. */
 final class Refusals {
-    /** Parts of messages, the more specific ones first. */
-    private static final Map<String, Kind> BY_MESSAGE = byMessage();
+    /** An error that has one of these texts in its message, and the hint that is added to it. */
+    private record Known(Kind kind, String hint, List<String> texts) {}
 
     private static final String NO_LOGIN =
             " (etcd requires a login: set ETCD_AWS_ETCD_USERNAME and ETCD_AWS_ETCD_PASSWORD_FILE to a user with the"
@@ -21,69 +21,55 @@ final class Refusals {
             " (etcd changes its members only after all of them were connected for 5 s)";
     private static final String CLUSTER_TOO_OLD =
             " (etcd enables its v3 API when all members run 3.0 or later; if they do, restart this one)";
-    private static final String WRONG_USAGE =
+    private static final String KEY_USAGE =
             " (etcd's JSON gateway cannot call etcd itself: its server certificate also needs the extended key usage"
                     + " clientAuth, or set --client-cert-file)";
 
-    private Refusals() {}
+    /** A client that has shown a certificate gets the second one. */
+    private static final List<String> NO_USER = List.of("user name is empty", "CommonName of client");
 
-    private static Map<String, Kind> byMessage() {
-        Map<String, Kind> kinds = new LinkedHashMap<>();
-        kinds.put("Peer URLs already exists", Kind.DUPLICATE_URL);
-        kinds.put("peerURL exists", Kind.DUPLICATE_URL);
-        // The id depends on URL, token and second, so another node has added the same member.
-        kinds.put("membership: ID exists", Kind.DUPLICATE_URL);
-        kinds.put("member ID already exist", Kind.DUPLICATE_URL);
-        kinds.put("given member URLs are invalid", Kind.INVALID);
-        kinds.put("member not found", Kind.NOT_FOUND);
-        kinds.put("No such member", Kind.NOT_FOUND);
-        kinds.put("Member permanently removed", Kind.NOT_FOUND);
-        kinds.put("requested lease not found", Kind.NOT_FOUND);
-        kinds.put("unhealthy cluster", Kind.NOT_NOW);
-        kinds.put("not enough started members", Kind.NOT_NOW);
-        kinds.put("too many learner members", Kind.NOT_NOW);
-        kinds.put("in sync with leader", Kind.NOT_NOW);
-        kinds.put("etcdserver: not leader", Kind.NOT_NOW);
-        kinds.put("bad leader transferee", Kind.NOT_NOW);
-        kinds.put("too many requests", Kind.NOT_NOW);
-        kinds.put("database space exceeded", Kind.NO_SPACE);
-        kinds.put("can only promote a learner member", Kind.NOT_A_LEARNER);
-        kinds.put("rpc not supported for learner", Kind.LEARNER);
-        kinds.put("user name is empty", Kind.DENIED);
-        kinds.put("CommonName of client", Kind.DENIED);
-        kinds.put("invalid auth token", Kind.DENIED);
-        kinds.put("revision of auth store is old", Kind.DENIED);
-        kinds.put("permission denied", Kind.DENIED);
-        kinds.put("authentication failed", Kind.DENIED);
-        kinds.put("Insufficient credentials", Kind.DENIED);
-        kinds.put("etcdserver: not capable", Kind.NOT_CAPABLE);
-        kinds.put("connection closed", Kind.GATEWAY);
-        kinds.put("connection error", Kind.GATEWAY);
-        kinds.put("transport is closing", Kind.GATEWAY);
-        return kinds;
-    }
+    private static final List<String> OLD_TOKEN = List.of("invalid auth token", "revision of auth store is old");
+
+    /** The more specific texts first. */
+    private static final List<Known> KNOWN = List.of(
+            new Known(Kind.DUPLICATE_URL, "", List.of("Peer URLs already exists", "peerURL exists")),
+            // The id depends on URL, token and second, so another node has added the same member.
+            new Known(Kind.DUPLICATE_URL, "", List.of("membership: ID exists", "member ID already exist")),
+            new Known(Kind.INVALID, "", List.of("given member URLs are invalid")),
+            new Known(Kind.NOT_FOUND, "", List.of("member not found", "No such member", "Member permanently removed")),
+            new Known(Kind.NOT_FOUND, "", List.of("requested lease not found")),
+            new Known(Kind.NOT_NOW, NOT_ALL_CONNECTED, List.of("unhealthy cluster")),
+            new Known(Kind.NOT_NOW, "", List.of("not enough started members", "too many requests")),
+            new Known(Kind.NOT_NOW, "", List.of("too many learner members", "in sync with leader")),
+            new Known(Kind.NOT_NOW, "", List.of("etcdserver: not leader", "bad leader transferee")),
+            new Known(Kind.NO_SPACE, NO_SPACE, List.of("database space exceeded")),
+            new Known(Kind.NOT_A_LEARNER, "", List.of("can only promote a learner member")),
+            new Known(Kind.LEARNER, "", List.of("rpc not supported for learner")),
+            new Known(Kind.DENIED, NO_LOGIN, NO_USER),
+            new Known(Kind.DENIED, "", OLD_TOKEN),
+            new Known(Kind.DENIED, NOT_ROOT, List.of("permission denied")),
+            new Known(Kind.DENIED, "", List.of("authentication failed", "Insufficient credentials")),
+            new Known(Kind.NOT_CAPABLE, CLUSTER_TOO_OLD, List.of("etcdserver: not capable")),
+            new Known(
+                    Kind.GATEWAY, KEY_USAGE, List.of("connection closed", "connection error", "transport is closing")));
+
+    private Refusals() {}
 
     /** The reason in a reply without success. */
     static EtcdException of(HttpReply reply) {
         String message = message(reply);
-        Kind kind = BY_MESSAGE.entrySet().stream()
-                .filter(entry -> message.contains(entry.getKey()))
-                .map(Map.Entry::getValue)
+        Known error = KNOWN.stream()
+                .filter(known -> known.texts().stream().anyMatch(message::contains))
                 .findFirst()
-                .orElseGet(() -> kindOf(reply.status()));
+                .orElse(new Known(kindOf(reply.status()), "", List.of()));
         return new EtcdException(
-                kind, reply.from() + ": " + message + " (HTTP " + reply.status() + ")" + hint(kind, message));
+                error.kind(), reply.from() + ": " + message + " (HTTP " + reply.status() + ")" + error.hint());
     }
 
     /** Whether a login may help. */
     static boolean asksForLogin(HttpReply reply) {
-        String message = message(reply);
         return reply.status() == 401
-                || message.contains("user name is empty")
-                // The same to a client that has shown a certificate.
-                || message.contains("CommonName of client")
-                || message.contains("invalid auth token")
-                || message.contains("revision of auth store is old");
+                || Stream.concat(NO_USER.stream(), OLD_TOKEN.stream()).anyMatch(message(reply)::contains);
     }
 
     private static Kind kindOf(int status) {
@@ -93,27 +79,6 @@ final class Refusals {
             case 404, 405, 501 -> Kind.UNSUPPORTED;
             case 429 -> Kind.NOT_NOW;
             default -> Kind.UNDECIDED;
-        };
-    }
-
-    private static String hint(Kind kind, String message) {
-        if (kind == Kind.DENIED
-                && (message.contains("user name is empty") || message.contains("CommonName of client"))) {
-            return NO_LOGIN;
-        }
-        if (kind == Kind.DENIED && message.contains("permission denied")) {
-            return NOT_ROOT;
-        }
-        if (message.contains("database space exceeded")) {
-            return NO_SPACE;
-        }
-        if (message.contains("unhealthy cluster")) {
-            return NOT_ALL_CONNECTED;
-        }
-        return switch (kind) {
-            case NOT_CAPABLE -> CLUSTER_TOO_OLD;
-            case GATEWAY -> WRONG_USAGE;
-            default -> "";
         };
     }
 

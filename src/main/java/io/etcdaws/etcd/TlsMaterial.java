@@ -28,17 +28,15 @@ import org.jspecify.annotations.Nullable;
 /** Creates a TLS context from PEM files. */
 final class TlsMaterial {
     private final Map<Path, String> content;
-    private final Instant now;
-    private final List<String> warnings;
+    private final List<String> warnings = new ArrayList<>();
     private final List<Expiry> expiries = new ArrayList<>();
 
-    TlsMaterial(Map<Path, String> content, Instant now, List<String> warnings) {
+    TlsMaterial(Map<Path, String> content) {
         this.content = content;
-        this.now = now;
-        this.warnings = warnings;
     }
 
-    SSLContext context(EtcdSettings settings) throws CredentialsException {
+    Credentials credentials(EtcdSettings settings, Optional<Credentials.Login> login, List<String> tokens)
+            throws CredentialsException {
         Optional<Path> certFile = settings.certFile();
         Optional<Path> keyFile = settings.keyFile();
         KeyManager[] keyManagers = certFile.isPresent() && keyFile.isPresent()
@@ -49,7 +47,8 @@ final class TlsMaterial {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers, trustManagers, null);
-            return context;
+            return new Credentials(
+                    Optional.of(context), !settings.insecureSkipVerify(), login, tokens, warnings, expiries);
         } catch (GeneralSecurityException e) {
             throw new CredentialsException("TLS cannot be set up: " + e.getMessage(), e);
         }
@@ -64,10 +63,9 @@ final class TlsMaterial {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            int index = 0;
             for (X509Certificate certificate : certificates(file)) {
                 warnUnlessValid(file, certificate);
-                store.setCertificateEntry("ca-" + index++, certificate);
+                store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
@@ -80,18 +78,9 @@ final class TlsMaterial {
 
     private KeyManager identity(Path certFile, Path keyFile) throws CredentialsException {
         List<X509Certificate> chain = certificates(certFile);
-        PrivateKey key;
-        try {
-            key = Pem.privateKey(text(keyFile));
-        } catch (CredentialsException e) {
-            throw new CredentialsException("the file " + keyFile + " " + e.getMessage(), e);
-        }
-        List<X509Certificate> owned = new ArrayList<>();
-        for (X509Certificate certificate : chain) {
-            if (belongTogether(certificate, key)) {
-                owned.add(certificate);
-            }
-        }
+        PrivateKey key = pem(keyFile).privateKey();
+        List<X509Certificate> owned =
+                chain.stream().filter(it -> belongTogether(it, key)).toList();
         if (owned.isEmpty()) {
             throw new CredentialsException("the key in " + keyFile + " does not belong to the certificate in "
                     + certFile + " (" + subjectOf(chain.get(0)) + ")");
@@ -105,32 +94,25 @@ final class TlsMaterial {
         return new SingleIdentity(chain.toArray(X509Certificate[]::new), key);
     }
 
-    List<Expiry> expiries() {
-        return List.copyOf(expiries);
-    }
-
     private List<X509Certificate> certificates(Path file) throws CredentialsException {
-        try {
-            List<X509Certificate> found = Pem.certificates(text(file));
-            found.forEach(it ->
-                    expiries.add(new Expiry(file.toString(), it.getNotAfter().toInstant())));
-            return found;
-        } catch (CredentialsException e) {
-            throw new CredentialsException("the file " + file + " " + e.getMessage(), e);
-        }
+        List<X509Certificate> found = pem(file).certificates();
+        found.forEach(
+                it -> expiries.add(new Expiry(file.toString(), it.getNotAfter().toInstant())));
+        return found;
     }
 
-    private String text(Path file) {
-        return content.getOrDefault(file, "");
+    private Pem pem(Path file) {
+        return new Pem(file, content.getOrDefault(file, ""));
     }
 
     private void warnUnlessValid(Path file, X509Certificate certificate) {
-        if (certificate.getNotAfter().toInstant().isBefore(now)) {
-            warnings.add("the certificate of " + subjectOf(certificate) + " in " + file + " expired on "
-                    + certificate.getNotAfter().toInstant());
-        } else if (certificate.getNotBefore().toInstant().isAfter(now)) {
-            warnings.add("the certificate of " + subjectOf(certificate) + " in " + file + " is not valid before "
-                    + certificate.getNotBefore().toInstant());
+        String name = "the certificate of " + subjectOf(certificate) + " in " + file;
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        if (until.isBefore(Instant.now())) {
+            warnings.add(name + " expired on " + until);
+        } else if (from.isAfter(Instant.now())) {
+            warnings.add(name + " is not valid before " + from);
         }
     }
 

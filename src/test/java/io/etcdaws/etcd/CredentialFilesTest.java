@@ -14,6 +14,8 @@ import static io.etcdaws.etcd.PemFixtures.RSA_CERTIFICATE;
 import static io.etcdaws.etcd.PemFixtures.RSA_KEY_PKCS1;
 import static io.etcdaws.etcd.PemFixtures.RSA_KEY_PKCS8;
 import static io.etcdaws.etcd.PemFixtures.SERVER_KEY;
+import static io.etcdaws.etcd.PemFixtures.block;
+import static io.etcdaws.etcd.PemFixtures.pem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CredentialFilesTest {
     @TempDir
     Path folder;
+
+    private final SettingsBuilder settings = new SettingsBuilder();
+
+    @BeforeEach
+    void writeValidFiles() throws IOException {
+        settings.useTls(folder, CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
+    }
 
     @Test
     void acceptsEveryFormOfKeyThatOpensslAndCfsslWrite() throws Exception {
@@ -50,13 +60,13 @@ class CredentialFilesTest {
     void acceptsABundleOfAuthoritiesAndAChainWithRemarksAndForeignLineEnds() throws Exception {
         String bundle = "# ours\n" + CA + "\n--- the other one ---\n" + OTHER_CA;
         String chain = CLIENT_CERTIFICATE + CA;
-        assertEquals(2, Pem.certificates(bundle.replace("\n", "\r\n")).size());
+        assertEquals(2, pem(bundle.replace("\n", "\r\n")).certificates().size());
         assertEquals(List.of(), load(bundle, chain, CLIENT_KEY_SEC1).warnings());
     }
 
     @Test
     void offersNothingButHttp11AndChecksNames() throws Exception {
-        SSLEngine engine = load(CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1).engineFor("127.0.0.1", 2379);
+        SSLEngine engine = files().load().engineFor("127.0.0.1", 2379);
         assertEquals(List.of("http/1.1"), List.of(engine.getSSLParameters().getApplicationProtocols()));
         assertEquals("HTTPS", engine.getSSLParameters().getEndpointIdentificationAlgorithm());
     }
@@ -86,73 +96,36 @@ class CredentialFilesTest {
     }
 
     @Test
-    void namesTheFileAndWhatIsWrongWithIt() {
-        assertRefused("ca.pem contains no PEM certificate", "", CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
+    void namesTheFileAndWhatIsWrongWithIt() throws IOException {
+        assertRefused("ca.pem", "", "ca.pem contains no PEM certificate");
+        assertRefused("ca.pem", SERVER_KEY, "ca.pem contains no PEM certificate, only EC PRIVATE KEY");
+        assertRefused("ca.pem", block("CERTIFICATE", "AAAA"), "ca.pem contains an unreadable certificate");
         assertRefused(
-                "ca.pem contains no PEM certificate, only EC PRIVATE KEY",
-                SERVER_KEY,
-                CLIENT_CERTIFICATE,
-                CLIENT_KEY_SEC1);
-        assertRefused(
-                "key.pem contains no PEM private key, only CERTIFICATE", CA, CLIENT_CERTIFICATE, CLIENT_CERTIFICATE);
-        assertRefused("does not belong to the certificate", CA, CLIENT_CERTIFICATE, SERVER_KEY);
-        assertRefused("does not belong to the certificate", CA, CLIENT_CERTIFICATE, RSA_KEY_PKCS1);
-        assertRefused(
-                "must be the client certificate, followed by its intermediates",
-                CA,
-                CA + CLIENT_CERTIFICATE,
-                CLIENT_KEY_SEC1);
-        assertRefused(
-                "key.pem contains an encrypted private key",
-                CA,
-                CLIENT_CERTIFICATE,
-                block("ENCRYPTED PRIVATE KEY", "MIHs"));
-        assertRefused(
-                "key.pem contains an encrypted private key",
-                CA,
-                CLIENT_CERTIFICATE,
-                block("EC PRIVATE KEY", "Proc-Type: 4,ENCRYPTED\n\nQnf6"));
-        assertRefused(
-                "ca.pem contains an unreadable certificate",
-                block("CERTIFICATE", "AAAA"),
-                CLIENT_CERTIFICATE,
-                CLIENT_KEY_SEC1);
+                "cert.pem", CA + CLIENT_CERTIFICATE, "must be the client certificate, followed by its intermediates");
+        assertRefused("key.pem", CLIENT_CERTIFICATE, "key.pem contains no PEM private key, only CERTIFICATE");
+        assertRefused("key.pem", SERVER_KEY, "does not belong to the certificate");
+        assertRefused("key.pem", RSA_KEY_PKCS1, "does not belong to the certificate");
+        String encrypted = "key.pem contains an encrypted private key";
+        assertRefused("key.pem", block("ENCRYPTED PRIVATE KEY", "MIHs"), encrypted);
+        assertRefused("key.pem", block("EC PRIVATE KEY", "Proc-Type: 4,ENCRYPTED\n\nQnf6"), encrypted);
+        Files.delete(folder.resolve("ca.pem"));
+        assertRefused("ca.pem does not exist");
+        Files.createDirectory(folder.resolve("ca.pem"));
+        assertRefused("ca.pem is a directory");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "MA==", "MAA=", "MIA=", "MIR/////", "MCUCAQEEIA==", "oA==", "!!"})
+    @ValueSource(strings = {"", "MA==", "MAA=", "MIA=", "MIR/////", "MIT/////", "MCUCAQEEIA==", "oA==", "!!"})
     void refusesATruncatedKey(String base64) {
-        assertThrows(CredentialsException.class, () -> Pem.privateKey(block("EC PRIVATE KEY", base64)));
-    }
-
-    private static String block(String label, String content) {
-        return "-----BEGIN " + label + "-----\n" + content + "\n-----END " + label + "-----\n";
-    }
-
-    @Test
-    void namesAFileThatIsNotThere() {
-        CredentialFiles files = new CredentialFiles(settings("https", Optional.empty()));
-        String said = String.valueOf(
-                assertThrows(CredentialsException.class, files::load).getMessage());
-        assertTrue(said.contains("ca.pem does not exist"), said);
-    }
-
-    @Test
-    void namesADirectoryInPlaceOfAFile() throws IOException {
-        Files.createDirectory(folder.resolve("ca.pem"));
-        CredentialFiles files = new CredentialFiles(settings("https", Optional.empty()));
-        String said = String.valueOf(
-                assertThrows(CredentialsException.class, files::load).getMessage());
-        assertTrue(said.contains("ca.pem is a directory"), said);
+        assertThrows(CredentialsException.class, pem(block("EC PRIVATE KEY", base64))::privateKey);
     }
 
     @Test
     void readsTheFilesAgainAndKeepsTheContextWhileTheyAreTheSame() throws Exception {
-        write(CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
-        CredentialFiles files = new CredentialFiles(settings("https", Optional.empty()));
+        CredentialFiles files = files();
         Credentials first = files.load();
         assertSame(first, files.load());
-        write(CA, RSA_CERTIFICATE, RSA_KEY_PKCS8);
+        settings.useTls(folder, CA, RSA_CERTIFICATE, RSA_KEY_PKCS8);
         Credentials second = files.load();
         assertNotSame(first, second);
         assertSame(second, files.load());
@@ -160,8 +133,7 @@ class CredentialFilesTest {
 
     @Test
     void aBrokenRotationIsReportedUntilItIsRepaired() throws Exception {
-        write(CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
-        CredentialFiles files = new CredentialFiles(settings("https", Optional.empty()));
+        CredentialFiles files = files();
         Credentials first = files.load();
         Files.writeString(folder.resolve("cert.pem"), RSA_CERTIFICATE);
         assertThrows(CredentialsException.class, files::load);
@@ -172,48 +144,39 @@ class CredentialFilesTest {
 
     @Test
     void noTlsContextIsMadeAndNoCertificateReadForPlainHttp() throws Exception {
-        Credentials credentials = new CredentialFiles(settings("http", Optional.empty())).load();
+        settings.scheme = "http";
+        settings.ca = settings.certificate = settings.key = Optional.of(folder.resolve("missing"));
+        Credentials credentials = files().load();
         assertThrows(IllegalStateException.class, () -> credentials.engineFor("127.0.0.1", 2379));
     }
 
     @Test
-    void readsAPasswordWithoutItsLineEnd() throws Exception {
-        Path file = folder.resolve("password");
-        Files.writeString(file, " pass wörd \n");
-        Credentials credentials = new CredentialFiles(settings("http", Optional.of(file))).load();
-        assertEquals(Optional.of(new Credentials.Login("root", " pass wörd ")), credentials.login());
-        Files.writeString(file, "\n");
-        String said = String.valueOf(assertThrows(
-                        CredentialsException.class,
-                        () -> new CredentialFiles(settings("http", Optional.of(file))).load())
-                .getMessage());
-        assertTrue(said.contains("password is empty"), said);
+    void readsAPasswordWithoutItsLineEndAndNeverPrintsIt() throws Exception {
+        settings.scheme = "http";
+        settings.password = Optional.of(Files.writeString(folder.resolve("password"), " pass wörd \n"));
+        Credentials.Login login = files().load().login().orElseThrow();
+        assertEquals(new Credentials.Login("root", " pass wörd "), login);
+        assertEquals("root", login.toString());
+        assertRefused("password", "\n", "password is empty");
     }
 
-    @Test
-    void neverPrintsAPassword() {
-        assertEquals("root", new Credentials.Login("root", "secret").toString());
+    private void assertRefused(String file, String content, String message) throws IOException {
+        writeValidFiles();
+        Files.writeString(folder.resolve(file), content);
+        assertRefused(message);
     }
 
-    private void assertRefused(String message, String ca, String certificate, String key) {
-        String said = String.valueOf(assertThrows(CredentialsException.class, () -> load(ca, certificate, key))
-                .getMessage());
-        assertTrue(said.contains(message), said);
-        assertTrue(said.contains(folder.toString()), said);
+    private void assertRefused(String message) {
+        String said = assertThrows(CredentialsException.class, files()::load).toString();
+        assertTrue(said.contains(message) && said.contains(folder.toString()), said);
     }
 
     private Credentials load(String ca, String certificate, String key) throws IOException, CredentialsException {
-        write(ca, certificate, key);
-        return new CredentialFiles(settings("https", Optional.empty())).load();
+        settings.useTls(folder, ca, certificate, key);
+        return files().load();
     }
 
-    private void write(String ca, String certificate, String key) throws IOException {
-        Files.writeString(folder.resolve("ca.pem"), ca);
-        Files.writeString(folder.resolve("cert.pem"), certificate);
-        Files.writeString(folder.resolve("key.pem"), key);
-    }
-
-    private EtcdSettings settings(String scheme, Optional<Path> password) {
-        return PemFixtures.settings(scheme, folder, true, false, password);
+    private CredentialFiles files() {
+        return new CredentialFiles(settings.build());
     }
 }

@@ -1,7 +1,11 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.EtcdException.Kind;
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Endpoint;
@@ -10,36 +14,31 @@ import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Promote;
-import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Api;
-import io.etcdaws.membership.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory cluster of voters that answers at once and can inject failures. Member n has id n and address 10.0.0.n.
- * The log records each call, such as {@code 10.0.0.1 remove 3}.
+ * The log records each call, such as {@code 10.0.0.1 remove m3}.
  */
 final class FakeEtcd implements EtcdClient {
     static final ClusterId CLUSTER = new ClusterId(7);
 
-    final List<String> log = new CopyOnWriteArrayList<>();
-    final Map<MemberId, Member> members = new HashMap<>();
+    final List<String> log = new ArrayList<>();
+    final Map<MemberId, Member> members = new TreeMap<>();
 
     /** Members that answer only probes. */
     final Set<String> mute = new HashSet<>();
@@ -48,17 +47,12 @@ final class FakeEtcd implements EtcdClient {
     final Set<String> frozen = new HashSet<>();
 
     /** The probed addresses. */
-    final List<String> probes = new CopyOnWriteArrayList<>();
+    final List<String> probes = new ArrayList<>();
 
-    /** The error that a leadership transfer returns, if any. */
-    Optional<EtcdException> moveFailure = Optional.empty();
+    /** The pauses that were asked for. They pass at once. */
+    final List<Duration> pauses = new ArrayList<>();
 
-    /** Whether a leadership transfer takes effect, even if it returns an error. */
-    boolean movesTakeEffect = true;
-
-    /** Runs at the start of a leadership transfer. */
-    Runnable beforeMove = () -> {};
-
+    ElapsedTime time = ElapsedTime.OF_MACHINE;
     MemberId leads = new MemberId(1);
     boolean canReadThroughQuorum = true;
     boolean quorum = true;
@@ -66,7 +60,7 @@ final class FakeEtcd implements EtcdClient {
     Optional<EtcdException> lockFailure = Optional.empty();
     Optional<EtcdException> unlockFailure = Optional.empty();
 
-    /** The error that a change returns, if any. */
+    /** The error that a change of the members or the leader returns, if any. */
     Optional<EtcdException> changeFailure = Optional.empty();
 
     /** Whether a change takes effect, even if it returns an error. */
@@ -85,12 +79,12 @@ final class FakeEtcd implements EtcdClient {
     Runnable afterLock = () -> {};
 
     /** Overrides the result of probes. */
-    Optional<Supplier<CompletionStage<PeerState>>> probe = Optional.empty();
+    Optional<PeerState> probe = Optional.empty();
 
     /** The members from which the others receive traffic. */
     Set<MemberId> heard = Set.of();
 
-    /** The call that does not return before the gate opens: {@code lock}, {@code change} or {@code move}. */
+    /** The call that does not return before the gate opens: {@code lock} or {@code change}. */
     String hangsAt = "";
 
     final CompletableFuture<Boolean> gate = new CompletableFuture<>();
@@ -99,17 +93,34 @@ final class FakeEtcd implements EtcdClient {
 
     FakeEtcd(int voters) {
         for (int i = 1; i <= voters; i++) {
-            put(member(i, false));
+            put(voter(i));
         }
     }
 
-    static Member member(int number, boolean learner) {
-        return new Member(
-                new MemberId(number),
+    static Member voter(int number) {
+        return Samples.member(
+                number,
                 "m" + number,
-                List.of(PeerUrl.parse("http://10.0.0." + number + ":2380")),
-                List.of("http://10.0.0." + number + ":2379"),
-                learner);
+                endpoint(number).peerUrl(),
+                endpoint(number).clientUrl());
+    }
+
+    static Member learner(int number) {
+        Member voter = voter(number);
+        return new Member(voter.id(), voter.name(), voter.peerUrls(), voter.clientUrls(), true);
+    }
+
+    static Optional<EtcdException> failure(Kind kind) {
+        return Optional.of(new EtcdException(kind, "etcd says " + kind));
+    }
+
+    ChangeAttempt.Context context() {
+        return new ChangeAttempt.Context(this, this::pause, time, Duration.ofSeconds(2), "me", new HashSet<>());
+    }
+
+    private CompletionStage<Void> pause(Duration duration) {
+        pauses.add(duration);
+        return completedFuture(null);
     }
 
     static Endpoint endpoint(int number) {
@@ -135,85 +146,66 @@ final class FakeEtcd implements EtcdClient {
     }
 
     List<Endpoint> voters() {
-        return members.values().stream()
-                .filter(Member::voter)
+        return view().voters().stream()
                 .map(it -> endpoint((int) it.id().value()))
-                .sorted(Comparator.comparing(Endpoint::address))
                 .toList();
     }
 
     List<Member> list() {
-        return members.values().stream()
-                .sorted(Comparator.comparing(Member::id))
-                .toList();
+        return List.copyOf(members.values());
+    }
+
+    private static MemberId idAt(Address address) {
+        return MemberId.parseDecimal(address.host().substring("10.0.0.".length()));
     }
 
     @Override
     public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
         probes.add(peer.toString());
-        return probe.map(Supplier::get).orElseGet(() -> seen(peer));
-    }
-
-    private CompletionStage<PeerState> seen(Endpoint peer) {
-        if (frozen.contains(peer.toString())) {
-            return CompletableFuture.completedFuture(new PeerState.Silent(peer + " hangs"));
-        }
-        ClusterView view = view(probed);
-        return CompletableFuture.completedFuture(view.members().stream()
-                .filter(it -> it.isAt(peer.address()))
-                .findFirst()
-                .map(view::stateOf)
-                .orElseGet(PeerState.NotServing::new));
+        PeerState state = frozen.contains(peer.toString())
+                ? new PeerState.Silent(peer + " hangs")
+                : view(probed).states().getOrDefault(idAt(peer.address()), new PeerState.NotServing());
+        return completedFuture(probe.orElse(state));
     }
 
     @Override
     public CompletionStage<MemberList> members(Endpoint via, boolean quorumRead) {
         log.add(via + (quorumRead ? " list through quorum" : " list"));
         if (mute.contains(via.toString()) || frozen.contains(via.toString())) {
-            return fail(new EtcdException(Kind.TIMED_OUT, via + " hangs"));
+            return failedFuture(new EtcdException(Kind.TIMED_OUT, via + " hangs"));
         }
         if (quorumRead && canReadThroughQuorum && !quorum) {
-            return fail(new EtcdException(Kind.UNDECIDED, "etcdserver: request timed out"));
+            return failedFuture(new EtcdException(Kind.UNDECIDED, "etcdserver: request timed out"));
         }
-        MemberId self = new MemberId(Long.parseLong(via.toString().substring("10.0.0.".length())));
-        return CompletableFuture.completedFuture(
-                new MemberList(listed, Optional.of(self), list(), quorumRead && canReadThroughQuorum));
+        Optional<MemberId> self = Optional.of(idAt(via.address()));
+        return completedFuture(new MemberList(listed, self, list(), quorumRead && canReadThroughQuorum));
     }
 
     @Override
     public CompletionStage<List<Member>> change(Endpoint via, MembershipChange change) {
-        if (change instanceof Add add) {
-            String host = add.peerUrl().host().toString();
-            int number = Integer.parseInt(host.substring("10.0.0.".length()));
-            return change(via + " add " + host + (add.learner() ? " as learner" : ""), () -> {
-                Member started = member(number, add.learner());
-                put(new Member(started.id(), "", started.peerUrls(), List.of(), add.learner()));
-            });
-        }
-        MemberId member = change.changedMember().orElseThrow();
-        if (change instanceof Remove) {
-            return change(via + " remove " + member, () -> members.remove(member));
-        }
-        if (change instanceof Promote) {
-            return change(via + " promote " + member, () -> put(member((int) member.value(), false)));
-        }
-        PeerUrl peerUrl = ((Update) change).peerUrl();
-        return change(via + " update " + member + " to " + peerUrl.host(), () -> {
-            Member before = Objects.requireNonNull(members.get(member));
-            put(new Member(before.id(), before.name(), List.of(peerUrl), before.clientUrls(), before.learner()));
-        });
+        return change(via + " " + change, () -> apply(change)).thenApply(done -> list());
     }
 
-    private CompletionStage<List<Member>> change(String what, Runnable effect) {
+    private void apply(MembershipChange change) {
+        change.changedMember().ifPresent(members::remove);
+        if (change instanceof Add add) {
+            put(new Member(idAt(add.peerUrl().host()), "", List.of(add.peerUrl()), List.of(), add.learner()));
+        } else if (change instanceof Promote promote) {
+            put(voter((int) promote.member().id().value()));
+        } else if (change instanceof Update update) {
+            Member old = update.member();
+            put(new Member(old.id(), old.name(), List.of(update.peerUrl()), old.clientUrls(), old.learner()));
+        }
+    }
+
+    private CompletionStage<Void> change(String what, Runnable effect) {
         return atGate("change", () -> {
             log.add(what);
             beforeChange.run();
             if (changesTakeEffect) {
                 effect.run();
             }
-            return changeFailure.isPresent()
-                    ? fail(changeFailure.get())
-                    : CompletableFuture.completedFuture(new ArrayList<>(list()));
+            return changeFailure.isPresent() ? failedFuture(changeFailure.get()) : completedFuture(null);
         });
     }
 
@@ -223,19 +215,12 @@ final class FakeEtcd implements EtcdClient {
 
     @Override
     public CompletionStage<Long> received(Endpoint by, MemberId from) {
-        return CompletableFuture.completedFuture(heard.contains(from) ? ++received : 0);
+        return completedFuture(heard.contains(from) ? ++received : 0);
     }
 
     @Override
     public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
-        return atGate("move", () -> {
-            log.add(leader + " transfer to " + target);
-            beforeMove.run();
-            if (movesTakeEffect) {
-                leads = target;
-            }
-            return moveFailure.isPresent() ? fail(moveFailure.get()) : done();
-        });
+        return change(leader + " transfer to " + target, () -> leads = target);
     }
 
     @Override
@@ -246,31 +231,23 @@ final class FakeEtcd implements EtcdClient {
     private CompletionStage<LockAttempt> tryToLock(Endpoint via, String holder) {
         log.add(via + " lock");
         if (lockFailure.isPresent()) {
-            return fail(lockFailure.get());
+            return failedFuture(lockFailure.get());
         }
         if (lockHolder.isPresent()) {
-            return CompletableFuture.completedFuture(new LockAttempt.HeldBy(lockHolder.get()));
+            return completedFuture(new LockAttempt.HeldBy(lockHolder.get()));
         }
         lockHolder = Optional.of(holder);
         afterLock.run();
-        return CompletableFuture.completedFuture(new LockAttempt.Taken(new Lock(Api.V3, "77")));
+        return completedFuture(new LockAttempt.Taken(new Lock(Api.V3, "77")));
     }
 
     @Override
     public CompletionStage<Void> unlock(Endpoint via, Lock lock) {
         log.add(via + " unlock");
         if (unlockFailure.isPresent()) {
-            return fail(unlockFailure.get());
+            return failedFuture(unlockFailure.get());
         }
         lockHolder = Optional.empty();
-        return done();
-    }
-
-    private static CompletionStage<Void> done() {
-        return CompletableFuture.<@Nullable Void>completedFuture(null).thenAccept(ignored -> {});
-    }
-
-    private static <T> CompletionStage<T> fail(EtcdException failure) {
-        return CompletableFuture.failedFuture(failure);
+        return completedFuture(null);
     }
 }

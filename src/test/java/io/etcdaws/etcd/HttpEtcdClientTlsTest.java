@@ -13,10 +13,10 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Serving;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,85 +25,71 @@ class HttpEtcdClientTlsTest {
     @TempDir
     Path folder;
 
+    @AutoClose
     private ScriptedServer server;
+
+    private final SettingsBuilder settings = new SettingsBuilder();
+    private Credentials credentials = Credentials.none();
+    private String url;
 
     @BeforeEach
     void start() throws Exception {
         server = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 1), "3.5.16");
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+        url = "https://127.0.0.1:" + server.port();
+        trust(CA);
     }
 
     @Test
     void readsAnEtcdThatRequiresAClientCertificate() throws Exception {
-        EtcdSettings settings = settings(CA, true, false);
-        Credentials credentials = new CredentialFiles(settings).load();
-        assertInstanceOf(Serving.class, probe(settings, credentials, "https://127.0.0.1:" + server.port()));
-        assertEquals(
-                Optional.of(Pem.certificates(PemFixtures.SERVER_CERTIFICATE)
-                        .get(0)
-                        .getNotAfter()
-                        .toInstant()),
-                credentials.expiryAt("127.0.0.1"));
+        assertInstanceOf(Serving.class, probe(url));
+        X509Certificate shown =
+                PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().get(0);
+        assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
         assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
+        settings.certificate = settings.key = Optional.empty();
+        assertRejected("", url);
     }
 
     @Test
-    void isRejectedWithoutAClientCertificate() throws Exception {
-        assertRejected("", CA, false, "https://127.0.0.1:" + server.port());
-    }
-
-    @Test
-    void trustsOnlyItsOwnAuthorities() throws Exception {
-        assertRejected("TLS", OTHER_CA, true, "https://127.0.0.1:" + server.port());
-    }
-
-    @Test
-    void trustsEveryAuthorityOfABundle() throws Exception {
-        assertInstanceOf(Serving.class, probe(OTHER_CA + CA, true, false, "https://127.0.0.1:" + server.port()));
+    void trustsEveryAuthorityOfItsBundleAndNoOther() throws Exception {
+        trust(OTHER_CA);
+        assertRejected("TLS", url);
+        trust(OTHER_CA + CA);
+        assertInstanceOf(Serving.class, probe(url));
     }
 
     @Test
     void checksTheNameOfTheServerUnlessToldNotTo() throws Exception {
         try (ScriptedServer other = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 2), "3.5.16")) {
-            String url = "https://127.0.0.2:" + other.port();
-            assertRejected("No subject alternative names matching IP address 127.0.0.2", CA, true, url);
-            assertInstanceOf(Serving.class, probe(CA, true, true, url));
-            assertInstanceOf(Serving.class, probe(OTHER_CA, true, true, url));
+            url = "https://127.0.0.2:" + other.port();
+            assertRejected("No subject alternative names matching IP address 127.0.0.2", url);
+            settings.insecure = true;
+            assertInstanceOf(Serving.class, probe(url));
+            trust(OTHER_CA);
+            assertInstanceOf(Serving.class, probe(url));
         }
     }
 
     @Test
     void aWrongSchemeIsRejectedInBothDirections() throws Exception {
-        assertRejected("", CA, true, "http://127.0.0.1:" + server.port());
+        assertRejected("", "http://127.0.0.1:" + server.port());
         try (ScriptedServer plain = Transcripts.serving(ScriptedServer.start(), "3.5.16")) {
-            assertRejected("", CA, true, "https://127.0.0.1:" + plain.port());
+            assertRejected("", "https://127.0.0.1:" + plain.port());
         }
     }
 
-    private void assertRejected(String why, String ca, boolean withCertificate, String url) throws Exception {
-        Rejected seen = assertInstanceOf(Rejected.class, probe(ca, withCertificate, false, url));
+    private void trust(String ca) throws IOException {
+        settings.useTls(folder, ca, PemFixtures.CLIENT_CERTIFICATE, PemFixtures.CLIENT_KEY_SEC1);
+    }
+
+    private void assertRejected(String why, String at) throws Exception {
+        Rejected seen = assertInstanceOf(Rejected.class, probe(at));
         assertTrue(seen.detail().contains(why), seen.detail());
     }
 
-    private PeerState probe(String ca, boolean withCertificate, boolean insecure, String url) throws Exception {
-        EtcdSettings settings = settings(ca, withCertificate, insecure);
-        return probe(settings, new CredentialFiles(settings).load(), url);
-    }
-
-    private static PeerState probe(EtcdSettings settings, Credentials credentials, String url) {
-        return HttpEtcdClientFixture.await(
-                HttpEtcdClient.create(HttpEtcdClientFixture.KIT.system(), settings, credentials)
-                        .probe(new Endpoint(Address.parse("127.0.0.1"), url, url), HttpEtcdClientFixture.PATIENT));
-    }
-
-    private EtcdSettings settings(String ca, boolean withCertificate, boolean insecure) throws IOException {
-        Files.writeString(folder.resolve("ca.pem"), ca);
-        Files.writeString(folder.resolve("cert.pem"), PemFixtures.CLIENT_CERTIFICATE);
-        Files.writeString(folder.resolve("key.pem"), PemFixtures.CLIENT_KEY_SEC1);
-        return PemFixtures.settings("https", folder, withCertificate, insecure, Optional.empty());
+    private PeerState probe(String at) throws Exception {
+        credentials = new CredentialFiles(settings.build()).load();
+        EtcdClient client = HttpEtcdClient.create(HttpEtcdClientFixture.KIT.system(), settings.build(), credentials);
+        return EtcdException.await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), settings.timeout));
     }
 }

@@ -1,7 +1,10 @@
 package io.etcdaws.etcd;
 
+import static io.etcdaws.etcd.ChangeAttempt.LONGER_THAN_AN_ELECTION;
 import static io.etcdaws.etcd.FakeEtcd.endpoint;
-import static io.etcdaws.etcd.FakeEtcd.member;
+import static io.etcdaws.etcd.FakeEtcd.failure;
+import static io.etcdaws.etcd.FakeEtcd.learner;
+import static io.etcdaws.etcd.FakeEtcd.voter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,7 +19,6 @@ import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Overtaken;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
-import io.etcdaws.etcd.EtcdClient.Lock;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterView;
@@ -30,51 +32,45 @@ import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerUrl;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class LockedChangeTest {
     private static final Add ADD_4 = new Add(PeerUrl.parse("http://10.0.0.4:2380"), true);
-    private static final Remove REMOVE_3 = new Remove(member(3, false));
-    private static final Update MOVE_3 = new Update(member(3, false), PeerUrl.parse("http://10.0.0.9:2380"));
+    private static final Add ADD_VOTER = new Add(ADD_4.peerUrl(), false);
+    private static final Remove REMOVE_3 = new Remove(voter(3));
+    private static final Update MOVE_3 = new Update(voter(3), PeerUrl.parse("http://10.0.0.9:2380"));
 
-    private static final Duration LAST_LOOK = Duration.ofSeconds(2);
-
-    private final Set<Lock> unreleased = ConcurrentHashMap.newKeySet();
     private FakeEtcd etcd = new FakeEtcd(3);
-    private final List<Duration> pauses = new ArrayList<>();
 
-    @Test
-    void readsLocksReadsAgainChangesAndUnlocks() {
-        Changed outcome = assertInstanceOf(Changed.class, apply(ADD_4));
-        assertEquals(4, outcome.after().size());
-        assertEquals(
-                List.of(
-                        "10.0.0.1 list",
-                        "10.0.0.1 lock",
-                        "10.0.0.1 list through quorum",
-                        "10.0.0.1 add 10.0.0.4 as learner",
-                        "10.0.0.1 unlock"),
-                etcd.log);
-        assertFalse(pauses.contains(LockedChange.LONGER_THAN_AN_ELECTION));
+    @ParameterizedTest
+    @CsvSource({"add, 4", "update, 3"})
+    void readsLocksReadsAgainChangesAndUnlocks(String kind, int membersAfter) {
+        MembershipChange change = prepare(kind);
+        Changed outcome = assertInstanceOf(Changed.class, apply(change));
+        assertEquals(membersAfter, outcome.after().size());
+        assertEquals(etcd.list(), outcome.after());
+        Stream<String> calls = Stream.of("list", "lock", "list through quorum", change.toString(), "unlock");
+        assertEquals(calls.map(call -> "10.0.0.1 " + call).toList(), etcd.log);
+        assertFalse(etcd.pauses.contains(LONGER_THAN_AN_ELECTION));
     }
 
     @Test
     void removesTheLeaderThroughAnotherMemberAfterItTransferredTheLeadership() {
-        assertInstanceOf(Changed.class, apply(new Remove(member(1, false))));
+        assertInstanceOf(Changed.class, apply(new Remove(voter(1))));
         assertEquals(
                 List.of(
                         "10.0.0.1 list",
@@ -82,7 +78,7 @@ class LockedChangeTest {
                         "10.0.0.2 lock",
                         "10.0.0.2 list through quorum",
                         "10.0.0.1 transfer to 2",
-                        "10.0.0.2 remove 1",
+                        "10.0.0.2 remove m1",
                         "10.0.0.2 unlock"),
                 etcd.log);
     }
@@ -90,79 +86,48 @@ class LockedChangeTest {
     @Test
     void doesNotReadBackFromTheMemberThatItRemoves() {
         etcd.changeFailure = failure(Kind.TIMED_OUT);
-        assertInstanceOf(Changed.class, apply(new Remove(member(1, false))));
+        assertInstanceOf(Changed.class, apply(new Remove(voter(1))));
         assertTrue(etcd.log.contains("10.0.0.3 list through quorum"), etcd.log.toString());
         assertFalse(etcd.log.contains("10.0.0.1 list through quorum"), etcd.log.toString());
     }
 
     @Test
-    void correctsThePeerUrlOfAVoterAsItChangesAnythingElse() {
-        Changed outcome = assertInstanceOf(Changed.class, apply(MOVE_3));
-        assertTrue(outcome.after().stream().anyMatch(it -> it.peerUrls().equals(List.of(MOVE_3.peerUrl()))));
-        assertEquals(
-                List.of(
-                        "10.0.0.1 list",
-                        "10.0.0.1 lock",
-                        "10.0.0.1 list through quorum",
-                        "10.0.0.1 update 3 to 10.0.0.9",
-                        "10.0.0.1 unlock"),
-                etcd.log);
-    }
-
-    @Test
-    void aPeerUrlIsInEffectOnlyAloneAndExactlySpelt() {
+    void aPeerUrlIsInEffectOnlyIfTheMemberHasNoOther() {
         etcd.changeFailure = failure(Kind.TIMED_OUT);
-        assertInstanceOf(Changed.class, apply(MOVE_3));
-        etcd.put(member(3, false));
         etcd.changesTakeEffect = false;
-        assertRefused(apply(MOVE_3));
-        Member three = member(3, false);
-        etcd.beforeChange = () -> etcd.put(new Member(
-                three.id(),
-                three.name(),
-                List.of(MOVE_3.peerUrl(), three.peerUrls().get(0)),
-                three.clientUrls(),
-                false));
+        List<PeerUrl> both = List.of(MOVE_3.peerUrl(), voter(3).peerUrls().get(0));
+        etcd.beforeChange = () -> etcd.put(new Member(voter(3).id(), "m3", both, voter(3).clientUrls(), false));
         assertInstanceOf(Overtaken.class, apply(MOVE_3));
     }
 
     @Test
     void aLearnersPeerUrlIsNeverChanged() {
-        etcd.put(member(4, true));
-        Update asListed = new Update(member(4, true), MOVE_3.peerUrl());
-        Update mistaken = new Update(member(4, false), MOVE_3.peerUrl());
-        for (Update update : List.of(asListed, mistaken)) {
-            assertRefusedForGood(apply(update));
-        }
+        etcd.put(learner(4));
+        assertOutcome("PERMANENT", apply(new Update(learner(4), MOVE_3.peerUrl())));
+        assertOutcome("PERMANENT", apply(new Update(voter(4), MOVE_3.peerUrl())));
         assertEquals(List.of(), etcd.log);
     }
 
     @Test
     void aMemberThatWasDemotedMeanwhileIsNotMoved() {
-        etcd.afterLock = () -> etcd.put(member(3, true));
+        etcd.afterLock = () -> etcd.put(learner(3));
         assertInstanceOf(Overtaken.class, apply(MOVE_3));
-        assertEquals(member(3, true), etcd.members.get(member(3, true).id()));
+        assertEquals(learner(3), etcd.members.get(learner(3).id()));
     }
 
     @Test
     void noPeerUrlIsChangedUnlessTheOthersAreAQuorumOfAllVoters() {
-        assertRefused(applyWithoutThird(new Update(member(2, false), MOVE_3.peerUrl())), "quorum");
+        assertRefused(applyWithoutThird(new Update(voter(2), MOVE_3.peerUrl())), "quorum");
         assertInstanceOf(Changed.class, applyWithoutThird(MOVE_3));
-    }
-
-    @Test
-    void movesAMemberThatNoLongerAnswersAtItsListedUrl() {
-        etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
-        assertInstanceOf(Changed.class, apply(MOVE_3));
     }
 
     @Test
     void reportsAllStepsInOrderIncludingSkippedOnes() {
         List<String> steps = List.of("locked", "compared", "transferred", "checked", "sent", "read back", "unlocked");
         assertEquals(steps, stepsOf(() -> apply(ADD_4)));
-        assertEquals(steps, stepsOf(() -> apply(new Remove(member(1, false)))));
+        assertEquals(steps, stepsOf(() -> apply(new Remove(voter(1)))));
         etcd.changeFailure = failure(Kind.TIMED_OUT);
-        assertEquals(steps, stepsOf(() -> apply(new Remove(member(3, false)))));
+        assertEquals(steps, stepsOf(() -> apply(new Remove(voter(3)))));
     }
 
     private static List<String> stepsOf(Runnable work) {
@@ -188,7 +153,7 @@ class LockedChangeTest {
     void skipsMembersThatDoNotAnswerARead() {
         etcd.mute.add("10.0.0.1");
         assertInstanceOf(Changed.class, apply(REMOVE_3));
-        assertTrue(etcd.log.contains("10.0.0.2 remove 3"));
+        assertTrue(etcd.log.contains("10.0.0.2 remove m3"));
     }
 
     @Test
@@ -208,7 +173,7 @@ class LockedChangeTest {
     @Test
     void theLastVoterIsNeverRemoved() {
         etcd = new FakeEtcd(1);
-        assertRefusedForGood(apply(new Remove(member(1, false))));
+        assertOutcome("PERMANENT", apply(new Remove(voter(1))));
         assertEquals(List.of("10.0.0.1 list"), etcd.log);
     }
 
@@ -222,14 +187,14 @@ class LockedChangeTest {
     @Test
     void aLockThatIsForbiddenIsRefusedPermanentlyWithTheFix() {
         etcd.lockFailure = failure(Kind.DENIED);
-        assertRefusedForGood(apply(REMOVE_3), "etcd-aws/membership-lock", "root role");
+        assertOutcome("PERMANENT", apply(REMOVE_3), "etcd-aws/membership-lock", "root role");
     }
 
     @Test
     void withoutQuorumThereIsNoLockAndNoChange() {
         etcd.lockFailure = failure(Kind.UNDECIDED);
         assertRefused(apply(REMOVE_3));
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
     }
 
     @Test
@@ -237,57 +202,74 @@ class LockedChangeTest {
         etcd.lockFailure = failure(Kind.NO_SPACE);
         assertRefused(apply(REMOVE_3));
         assertRefused(apply(MOVE_3));
-        assertRefused(apply(new Add(PeerUrl.parse("http://10.0.0.4:2380"), false)));
+        assertRefused(apply(ADD_VOTER));
 
         assertInstanceOf(Changed.class, applyWithoutThird(REMOVE_3));
         assertInstanceOf(Changed.class, apply(ADD_4));
-        etcd.put(member(4, true));
-        assertInstanceOf(Changed.class, apply(new Promote(member(4, true))));
+        etcd.put(learner(4));
+        assertInstanceOf(Changed.class, apply(new Promote(learner(4))));
     }
 
     @Test
     void isOvertakenByAChangeThatHappenedBeforeTheLock() {
-        etcd.afterLock = () -> etcd.put(member(9, true));
+        etcd.afterLock = () -> etcd.put(learner(9));
         Overtaken outcome = assertInstanceOf(Overtaken.class, apply(REMOVE_3));
         assertEquals(4, outcome.now().size());
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
         assertTrue(etcd.log.contains("10.0.0.1 unlock"));
     }
 
     @Test
     void isOvertakenIfALearnerWasPromotedMeanwhile() {
-        etcd.put(member(5, true));
-        etcd.afterLock = () -> etcd.put(member(5, false));
+        etcd.put(learner(5));
+        etcd.afterLock = () -> etcd.put(voter(5));
         assertInstanceOf(Overtaken.class, apply(REMOVE_3));
     }
 
     @Test
     void aMemberThatStartedMeanwhileDoesNotOvertake() {
-        etcd.put(new Member(member(3, false).id(), "", member(3, false).peerUrls(), List.of(), false));
-        etcd.afterLock = () -> etcd.put(member(3, false));
+        etcd.put(new Member(voter(3).id(), "", voter(3).peerUrls(), List.of(), false));
+        etcd.afterLock = () -> etcd.put(voter(3));
         assertInstanceOf(Changed.class, apply(REMOVE_3));
     }
 
     @Test
     void isDoneIfSomebodyElseDidIt() {
-        etcd.afterLock = () -> etcd.members.remove(member(3, false).id());
+        etcd.afterLock = () -> etcd.members.remove(voter(3).id());
         assertInstanceOf(Changed.class, apply(REMOVE_3));
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
     }
 
-    @Test
-    void aTimedOutChangeThatTookEffectIsSeenInAnotherMembersList() {
-        etcd.changeFailure = failure(Kind.TIMED_OUT);
-        Changed outcome = assertInstanceOf(Changed.class, apply(REMOVE_3));
-        assertTrue(outcome.detail().contains("10.0.0.2"), outcome.detail());
-        assertTrue(pauses.contains(LockedChange.LONGER_THAN_AN_ELECTION));
-    }
-
-    @Test
-    void aTimedOutChangeThatAQuorumDoesNotKnowIsRefused() {
-        etcd.changeFailure = failure(Kind.TIMED_OUT);
-        etcd.changesTakeEffect = false;
-        assertRefused(apply(REMOVE_3));
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # change | etcd's error       | took effect | outcome   | waits | detail
+            remove   | TIMED_OUT          | true        | CHANGED   | true  | 10.0.0.2 shows it
+            remove   | TIMED_OUT          | false       | REFUSED   | true  | etcd says
+            update   | TIMED_OUT          | true        | CHANGED   | true  | shows it
+            update   | TIMED_OUT          | false       | REFUSED   | true  | etcd says
+            # Another node has made the change.
+            add      | DUPLICATE_URL      | true        | CHANGED   | false | shows it
+            remove   | NOT_FOUND          | true        | CHANGED   | false | shows it
+            promote  | NOT_A_LEARNER      | true        | CHANGED   | false | shows it
+            # etcd has refused it.
+            add      | NOT_FOUND          | false       | REFUSED   | false | same second
+            add      | NOT_NOW            | false       | REFUSED   | false | etcd says
+            add      | CONNECTION_REFUSED | false       | REFUSED   | false | etcd says
+            add      | LEARNER            | false       | REFUSED   | false | etcd says
+            add      | DENIED             | false       | PERMANENT | false | etcd says
+            add      | UNSUPPORTED        | false       | PERMANENT | false | etcd says
+            add      | INVALID            | false       | PERMANENT | false | etcd says
+            """)
+    void findsOutWhatAFailedCallDid(
+            String kind, Kind error, boolean tookEffect, String expected, boolean waits, String detail) {
+        etcd.changeFailure = failure(error);
+        etcd.changesTakeEffect = tookEffect;
+        ChangeOutcome outcome = apply(prepare(kind));
+        assertOutcome(expected, outcome, detail);
+        assertEquals(waits, etcd.pauses.contains(LONGER_THAN_AN_ELECTION));
+        if (outcome instanceof Changed changed) {
+            assertEquals(etcd.list(), changed.after());
+        }
     }
 
     @Test
@@ -320,53 +302,12 @@ class LockedChangeTest {
     }
 
     @Test
-    void aDuplicateUrlIsLookedUpWithoutWaiting() {
-        etcd.changeFailure = failure(Kind.DUPLICATE_URL);
-        assertEquals(4, assertInstanceOf(Changed.class, apply(ADD_4)).after().size());
-        assertFalse(pauses.contains(LockedChange.LONGER_THAN_AN_ELECTION));
-    }
-
-    @Test
-    void anAddMistakenForARemovedMemberIsTriedAnotherTime() {
-        etcd.changeFailure = failure(Kind.NOT_FOUND);
-        etcd.changesTakeEffect = false;
-        assertRefused(apply(ADD_4), "same second");
-    }
-
-    @Test
-    void aMemberThatIsGoneAlreadyIsRemoved() {
-        etcd.changeFailure = failure(Kind.NOT_FOUND);
-        assertInstanceOf(Changed.class, apply(REMOVE_3));
-    }
-
-    @Test
     void aLearnerThatIsGoneIsNotPromoted() {
-        etcd.put(member(4, true));
+        etcd.put(learner(4));
         etcd.changeFailure = failure(Kind.NOT_FOUND);
         etcd.changesTakeEffect = false;
-        etcd.beforeChange = () -> etcd.members.remove(member(4, true).id());
-        assertInstanceOf(Overtaken.class, apply(new Promote(member(4, true))));
-    }
-
-    @Test
-    void aLearnerThatHasItsVoteAlreadyIsPromoted() {
-        etcd.put(member(4, true));
-        etcd.changeFailure = failure(Kind.NOT_A_LEARNER);
-        assertInstanceOf(Changed.class, apply(new Promote(member(4, true))));
-    }
-
-    @Test
-    void etcdsPlainRefusalsAreFinalAtOnce() {
-        etcd.changesTakeEffect = false;
-        for (Kind kind : List.of(Kind.NOT_NOW, Kind.CONNECTION_REFUSED, Kind.LEARNER)) {
-            etcd.changeFailure = failure(kind);
-            assertRefused(apply(ADD_4));
-        }
-        for (Kind kind : List.of(Kind.DENIED, Kind.UNSUPPORTED, Kind.INVALID)) {
-            etcd.changeFailure = failure(kind);
-            assertRefusedForGood(apply(ADD_4));
-        }
-        assertFalse(pauses.contains(LockedChange.LONGER_THAN_AN_ELECTION));
+        etcd.beforeChange = () -> etcd.members.remove(learner(4).id());
+        assertInstanceOf(Overtaken.class, apply(new Promote(learner(4))));
     }
 
     @Test
@@ -388,7 +329,7 @@ class LockedChangeTest {
         LockedChange change = change(REMOVE_3, etcd.view(), etcd.voters());
         etcd.afterLock = () -> assertTrue(change.abandon());
         assertRefused(run(change));
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
         assertTrue(etcd.log.contains("10.0.0.1 unlock"));
     }
 
@@ -401,14 +342,10 @@ class LockedChangeTest {
 
     @Test
     void nothingIsAddedIfAVoterFreezesBetweenTheDecisionAndTheChange() {
-        for (boolean learner : List.of(true, false)) {
-            etcd.frozen.clear();
-            etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
-            assertRefused(
-                    apply(new Add(PeerUrl.parse("http://10.0.0.4:2380"), learner)),
-                    "m3",
-                    "stopped answering before the change");
-        }
+        etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
+        assertRefused(apply(ADD_4), "m3 stopped answering before the change");
+        etcd.frozen.clear();
+        assertRefused(apply(ADD_VOTER), "m3 stopped answering before the change");
         assertEquals(3, etcd.members.size());
         assertEquals("10.0.0.1 unlock", etcd.log.get(etcd.log.size() - 1));
     }
@@ -422,22 +359,23 @@ class LockedChangeTest {
 
     @Test
     void nothingIsChangedThroughTheNextVoterIfTheLeaderFreezesBeforeTheLock() {
-        etcd.put(member(4, true));
+        etcd.put(learner(4));
         ClusterView basis = etcd.view();
         List<Endpoint> via = etcd.voters();
         etcd.frozen.add("10.0.0.1");
-        for (MembershipChange change : List.of(
-                new Add(PeerUrl.parse("http://10.0.0.5:2380"), false), REMOVE_3, new Promote(member(4, true)))) {
+        for (MembershipChange change :
+                List.of(new Add(PeerUrl.parse("http://10.0.0.5:2380"), false), REMOVE_3, new Promote(learner(4)))) {
             assertRefused(run(change(change, basis, via)));
         }
         assertEquals(basis.members(), etcd.list());
         assertTrue(etcd.log.contains("10.0.0.2 lock"));
     }
 
-    @Test
-    void aMemberThatFrozeIsRemoved() {
+    @ParameterizedTest
+    @CsvSource({"remove", "update"})
+    void theChangedMemberNeedNotAnswerAnyMore(String kind) {
         etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
-        assertInstanceOf(Changed.class, apply(REMOVE_3));
+        assertInstanceOf(Changed.class, apply(prepare(kind)));
     }
 
     @Test
@@ -450,9 +388,9 @@ class LockedChangeTest {
     @Test
     void aVoterThatLostItsQuorumDoesNotCount() {
         PeerState without =
-                Samples.serving(FakeEtcd.CLUSTER, member(1, false).id(), etcd.list(), Optional.empty(), false, false);
+                Samples.serving(FakeEtcd.CLUSTER, voter(1).id(), etcd.list(), Optional.empty(), false, false);
         for (PeerState state : List.of(without, new PeerState.NotServing())) {
-            etcd.probe = Optional.of(() -> CompletableFuture.completedFuture(state));
+            etcd.probe = Optional.of(state);
             assertRefused(apply(ADD_4));
         }
         assertEquals(3, etcd.members.size());
@@ -481,10 +419,10 @@ class LockedChangeTest {
 
     @Test
     void aMemberThatOnlyThisNodeCannotReachIsNotRemoved() {
-        Remove cutOff = new Remove(member(3, false), true);
-        etcd.heard = Set.of(member(2, false).id(), member(3, false).id());
+        Remove cutOff = new Remove(voter(3), true);
+        etcd.heard = Set.of(voter(2).id(), voter(3).id());
         assertRefused(applyWithoutThird(cutOff), "only this node cannot reach it");
-        etcd.heard = Set.of(member(2, false).id());
+        etcd.heard = Set.of(voter(2).id());
         assertInstanceOf(Changed.class, applyWithoutThird(cutOff));
     }
 
@@ -496,9 +434,8 @@ class LockedChangeTest {
 
     @Test
     void noVoterIsAddedIfTheServingOnesWouldBeTooFew() {
-        Add voter = new Add(PeerUrl.parse("http://10.0.0.4:2380"), false);
-        assertRefused(applyWithoutThird(voter), "quorum");
-        assertRefused(applyWithoutThird(new Remove(member(2, false))));
+        assertRefused(applyWithoutThird(ADD_VOTER), "quorum");
+        assertRefused(applyWithoutThird(new Remove(voter(2))));
         assertEquals(3, etcd.members.size());
         assertInstanceOf(Changed.class, applyWithoutThird(ADD_4));
     }
@@ -506,40 +443,31 @@ class LockedChangeTest {
     @Test
     void aClusterOfOneGrowsByAVoter() {
         etcd = new FakeEtcd(1);
-        assertInstanceOf(Changed.class, apply(new Add(PeerUrl.parse("http://10.0.0.4:2380"), false)));
+        assertInstanceOf(Changed.class, apply(ADD_VOTER));
     }
 
     @Test
     void aLearnerBesideASingleVoterIsPromotedOnlyWhileItServes() {
         etcd = new FakeEtcd(1);
-        etcd.put(member(2, true));
+        etcd.put(learner(2));
         etcd.frozen.add("10.0.0.2");
-        Promote promote = new Promote(member(2, true));
+        Promote promote = new Promote(learner(2));
         assertRefused(apply(promote));
-        assertEquals(List.of(member(1, false), member(2, true)), etcd.list());
+        assertEquals(List.of(voter(1), learner(2)), etcd.list());
         etcd.frozen.clear();
         assertInstanceOf(Changed.class, apply(promote));
     }
 
-    @Test
-    void changesNothingIfTheProgramWasPausedAfterTheProbe() {
-        // The results of the last probe are a minute old when they are read: voters may have failed since.
-        assertRefused(run(in(new ElapsedTime(aMinuteAfter(2, TimeUnit.NANOSECONDS), () -> 0))), "60000 ms old");
+    @ParameterizedTest
+    @CsvSource({"paused, 2, 60000 ms old", "paused, 1, lock may have expired", "suspended, 2, 60000 ms old"})
+    void changesNothingIfTheProbeOrTheLockIsTooOld(String process, int afterReadings, String reason) {
+        // The monotonic clock may stop while a machine is suspended.
+        etcd.time = process.equals("suspended")
+                ? new ElapsedTime(() -> 0, aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS))
+                : new ElapsedTime(aMinuteAfter(afterReadings, TimeUnit.NANOSECONDS), () -> 0);
+        assertRefused(apply(REMOVE_3), reason);
         assertEquals(3, etcd.members.size());
         assertTrue(etcd.log.contains("10.0.0.1 unlock"), etcd.log.toString());
-    }
-
-    @Test
-    void changesNothingIfTheLockMayHaveExpired() {
-        assertRefused(
-                run(in(new ElapsedTime(aMinuteAfter(1, TimeUnit.NANOSECONDS), () -> 0))), "lock may have expired");
-        assertEquals(3, etcd.members.size());
-    }
-
-    @Test
-    void nothingIsChangedAfterTheMachineWasSuspendedThoughItsMonotonicClockStoodStill() {
-        assertRefused(run(in(new ElapsedTime(() -> 0, aMinuteAfter(2, TimeUnit.MILLISECONDS)))), "60000 ms old");
-        assertEquals(3, etcd.members.size());
     }
 
     /** A clock that jumps ahead by a minute after this number of readings. */
@@ -548,19 +476,13 @@ class LockedChangeTest {
         return () -> read.getAndIncrement() < readings ? 0 : unit.convert(1, TimeUnit.MINUTES);
     }
 
-    private LockedChange in(ElapsedTime time) {
-        Pause pause = new Pause() {
-            @Override
-            public CompletionStage<Void> of(Duration duration) {
-                return pause(duration);
-            }
-
-            @Override
-            public ElapsedTime elapsedTime() {
-                return time;
-            }
-        };
-        return new LockedChange(etcd, pause, "me", REMOVE_3, etcd.view(), etcd.voters(), LAST_LOOK, unreleased);
+    private MembershipChange prepare(String kind) {
+        if (kind.equals("promote")) {
+            etcd.put(learner(4));
+            return new Promote(learner(4));
+        }
+        return Objects.requireNonNull(
+                Map.<String, MembershipChange>of("add", ADD_4, "remove", REMOVE_3, "update", MOVE_3).get(kind));
     }
 
     /** Applies a change while the third member hangs. It already hung when the change was decided. */
@@ -582,36 +504,23 @@ class LockedChangeTest {
     }
 
     private LockedChange change(MembershipChange change, ClusterView basis, List<Endpoint> via) {
-        return new LockedChange(etcd, this::pause, "me", change, basis, via, LAST_LOOK, unreleased);
+        return new LockedChange(etcd.context(), change, basis, via);
     }
 
     /** Asserts a temporary refusal with these reasons. */
-    private static void assertRefused(ChangeOutcome outcome, String... reasons) {
-        assertRefused(outcome, false, reasons);
+    static void assertRefused(ChangeOutcome outcome, String... reasons) {
+        assertOutcome("REFUSED", outcome, reasons);
     }
 
-    private static void assertRefusedForGood(ChangeOutcome outcome, String... reasons) {
-        assertRefused(outcome, true, reasons);
+    private static void assertOutcome(String expected, ChangeOutcome outcome, String... details) {
+        boolean permanent = outcome instanceof Refused refused && refused.permanent();
+        assertEquals(expected, permanent ? "PERMANENT" : outcome.kind().name(), outcome.detail());
+        List.of(details).forEach(detail -> assertTrue(outcome.detail().contains(detail), outcome.detail()));
     }
 
-    private static void assertRefused(ChangeOutcome outcome, boolean permanent, String... reasons) {
-        Refused refused = assertInstanceOf(Refused.class, outcome);
-        assertEquals(permanent, refused.permanent(), refused.detail());
-        List.of(reasons).forEach(reason -> assertTrue(refused.detail().contains(reason), refused.detail()));
-    }
-
-    private static ChangeOutcome run(LockedChange change) {
-        CompletableFuture<ChangeOutcome> outcome = change.run().toCompletableFuture();
+    static ChangeOutcome run(ChangeAttempt attempt) {
+        CompletableFuture<ChangeOutcome> outcome = attempt.run().toCompletableFuture();
         assertTrue(outcome.isDone());
         return outcome.join();
-    }
-
-    private CompletableFuture<Void> pause(Duration duration) {
-        pauses.add(duration);
-        return CompletableFuture.runAsync(() -> {}, Runnable::run);
-    }
-
-    private static Optional<EtcdException> failure(Kind kind) {
-        return Optional.of(new EtcdException(kind, "etcd says " + kind));
     }
 }

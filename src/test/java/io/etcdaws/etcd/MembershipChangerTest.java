@@ -1,6 +1,8 @@
 package io.etcdaws.etcd;
 
-import static io.etcdaws.etcd.FakeEtcd.member;
+import static io.etcdaws.etcd.ChangeAttempt.LONGER_THAN_AN_ELECTION;
+import static io.etcdaws.etcd.FakeEtcd.failure;
+import static io.etcdaws.etcd.FakeEtcd.voter;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +21,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MembershipChangerTest {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
@@ -27,10 +31,11 @@ class MembershipChangerTest {
     private final ManualTime time = ManualTime.get(OneThread.KIT.system());
     private final TestProbe<ChangeOutcome> caller = OneThread.KIT.createTestProbe();
     private final FakeEtcd etcd = new FakeEtcd(3);
+    private final ActorRef<MembershipChanger.Command> changer =
+            OneThread.KIT.spawn(MembershipChanger.create(etcd, "me", CHANGE_TIMEOUT, ElapsedTime.OF_MACHINE));
 
     @Test
     void repliesHowTheChangeEndedAndTakesTheNext() {
-        ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(removal(3));
         assertInstanceOf(Changed.class, caller.receiveMessage());
         changer.tell(removal(2));
@@ -41,8 +46,7 @@ class MembershipChangerTest {
 
     @Test
     void releasesTheLockThatItsEarlierChangeLeft() {
-        ActorRef<MembershipChanger.Command> changer = spawn();
-        etcd.unlockFailure = Optional.of(new EtcdException(Kind.TIMED_OUT, "hangs"));
+        etcd.unlockFailure = failure(Kind.TIMED_OUT);
         changer.tell(removal(3));
         assertInstanceOf(Changed.class, caller.receiveMessage());
         etcd.unlockFailure = Optional.empty();
@@ -53,74 +57,57 @@ class MembershipChangerTest {
     @Test
     void leavesTheLockOfAnotherProcessOfTheSameName() {
         etcd.lockHolder = Optional.of("me");
-        spawn().tell(removal(3));
+        changer.tell(removal(3));
         assertInstanceOf(ChangeOutcome.Locked.class, caller.receiveMessage());
         assertFalse(etcd.log.contains("10.0.0.1 unlock"));
     }
 
     @Test
     void waitsForAnElectionBeforeItReadsBack() {
-        etcd.changeFailure = Optional.of(new EtcdException(Kind.TIMED_OUT, "hangs"));
-        spawn().tell(removal(3));
-        time.expectNoMessageFor(LockedChange.LONGER_THAN_AN_ELECTION.minusMillis(100), caller);
+        etcd.changeFailure = failure(Kind.TIMED_OUT);
+        changer.tell(removal(3));
+        time.expectNoMessageFor(LONGER_THAN_AN_ELECTION.minusMillis(100), caller);
         time.timePasses(Duration.ofMillis(100));
         assertInstanceOf(Changed.class, caller.receiveMessage());
     }
 
     @Test
     void transfersTheLeadershipAndRepliesHowThatEnded() {
-        ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(transfer());
         assertInstanceOf(Changed.class, caller.receiveMessage());
         assertFalse(etcd.log.contains("10.0.0.1 lock"));
     }
 
+    private TransferLeadership transfer() {
+        return new TransferLeadership(voter(2), etcd.view(), FakeEtcd.endpoint(1), caller.ref());
+    }
+
     @Test
-    void transfersNothingDuringAChange() {
+    void makesOneChangeOrTransferAtATime() {
         etcd.hangsAt = "lock";
-        ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(removal(3));
+        changer.tell(removal(2));
+        Refused second = assertInstanceOf(Refused.class, caller.receiveMessage());
+        assertFalse(second.permanent());
         changer.tell(transfer());
         assertInstanceOf(Refused.class, caller.receiveMessage());
     }
 
     @Test
-    void aTransferThatHangsIsUncertainAtTheDeadline() {
-        etcd.hangsAt = "move";
-        spawn().tell(transfer());
-        time.timePasses(LONGEST);
-        assertInstanceOf(Uncertain.class, caller.receiveMessage());
-    }
-
-    private TransferLeadership transfer() {
-        return new TransferLeadership(member(2, false), etcd.view(), FakeEtcd.endpoint(1), caller.ref());
-    }
-
-    @Test
-    void makesOneChangeAtATime() {
-        etcd.hangsAt = "lock";
-        ActorRef<MembershipChanger.Command> changer = spawn();
-        changer.tell(removal(3));
-        changer.tell(removal(2));
-        Refused second = assertInstanceOf(Refused.class, caller.receiveMessage());
-        assertFalse(second.permanent());
-    }
-
-    @Test
     void givesUpAtItsDeadlineBeforeAnythingWasSent() {
         etcd.hangsAt = "lock";
-        ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(removal(3));
         time.expectNoMessageFor(LONGEST.minusMillis(1), caller);
         time.timePasses(Duration.ofMillis(1));
         assertInstanceOf(Refused.class, caller.receiveMessage());
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
     }
 
-    @Test
-    void isUncertainAtItsDeadlineAfterItWasSent() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isUncertainAtItsDeadlineAfterItWasSent(boolean transfer) {
         etcd.hangsAt = "change";
-        spawn().tell(removal(3));
+        changer.tell(transfer ? transfer() : removal(3));
         time.timePasses(LONGEST);
         assertInstanceOf(Uncertain.class, caller.receiveMessage());
     }
@@ -128,19 +115,14 @@ class MembershipChangerTest {
     @Test
     void givesUpWhenItIsStopped() {
         etcd.hangsAt = "lock";
-        ActorRef<MembershipChanger.Command> changer = spawn();
         changer.tell(removal(3));
         OneThread.KIT.stop(changer);
         etcd.gate.complete(true);
         assertTrue(etcd.log.contains("10.0.0.1 unlock"));
-        assertFalse(etcd.log.contains("10.0.0.1 remove 3"));
-    }
-
-    private ActorRef<MembershipChanger.Command> spawn() {
-        return OneThread.KIT.spawn(MembershipChanger.create(etcd, "me", CHANGE_TIMEOUT, ElapsedTime.OF_MACHINE));
+        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
     }
 
     private Apply removal(int number) {
-        return new Apply(new Remove(member(number, false)), etcd.view(), etcd.voters(), caller.ref());
+        return new Apply(new Remove(voter(number)), etcd.view(), etcd.voters(), caller.ref());
     }
 }

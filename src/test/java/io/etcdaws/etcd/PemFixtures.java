@@ -5,10 +5,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -91,11 +89,7 @@ public final class PemFixtures {
             -----END EC PRIVATE KEY-----
             """;
 
-    private static final String EC_PARAMETERS = """
-            -----BEGIN EC PARAMETERS-----
-            BggqhkjOPQMBBw==
-            -----END EC PARAMETERS-----
-            """;
+    private static final String EC_PARAMETERS = block("EC PARAMETERS", "BggqhkjOPQMBBw==");
 
     /** As {@code openssl ecparam -genkey} writes it. */
     static final String CLIENT_KEY_SEC1_AFTER_PARAMETERS = EC_PARAMETERS + CLIENT_KEY_SEC1;
@@ -151,9 +145,8 @@ public final class PemFixtures {
 
     private static String rsa(String pkcs8) {
         byte[] wrapped = Base64.getMimeDecoder().decode(pkcs8.replaceAll("-----.*-----", ""));
-        return "-----BEGIN RSA PRIVATE KEY-----\n"
-                + Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(wrapped, 26, wrapped.length))
-                + "\n-----END RSA PRIVATE KEY-----\n";
+        byte[] key = Arrays.copyOfRange(wrapped, 26, wrapped.length);
+        return block("RSA PRIVATE KEY", Base64.getMimeEncoder().encodeToString(key));
     }
 
     static final String ED25519_CERTIFICATE = """
@@ -198,12 +191,12 @@ public final class PemFixtures {
         try {
             KeyStore keys = KeyStore.getInstance("PKCS12");
             keys.load(null, null);
-            keys.setCertificateEntry("ca", Pem.certificates(CA).get(0));
+            keys.setCertificateEntry("ca", pem(CA).certificates().get(0));
             keys.setKeyEntry(
                     "server",
-                    Pem.privateKey(SERVER_KEY),
+                    pem(SERVER_KEY).privateKey(),
                     new char[0],
-                    Pem.certificates(SERVER_CERTIFICATE).toArray(Certificate[]::new));
+                    pem(SERVER_CERTIFICATE).certificates().toArray(Certificate[]::new));
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(keys);
             KeyManagerFactory identity = KeyManagerFactory.getInstance("SunX509");
@@ -216,25 +209,11 @@ public final class PemFixtures {
         }
     }
 
-    /** With ca.pem, and perhaps cert.pem and key.pem, in that directory. */
-    static EtcdSettings settings(
-            String scheme, Path directory, boolean withCertificate, boolean insecure, Optional<Path> password) {
-        Optional<Path> certificate = Optional.of(directory.resolve("cert.pem"));
-        Optional<Path> key = Optional.of(directory.resolve("key.pem"));
-        return new EtcdSettings(
-                scheme,
-                scheme,
-                2379,
-                2380,
-                EtcdSettings.ApiChoice.AUTO,
-                Optional.of(directory.resolve("ca.pem")),
-                withCertificate ? certificate : Optional.empty(),
-                withCertificate ? key : Optional.empty(),
-                insecure,
-                password.map(file -> "root"),
-                password,
-                Optional.empty(),
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(5));
+    static Pem pem(String text) {
+        return new Pem(Path.of("test.pem"), text);
+    }
+
+    static String block(String label, String content) {
+        return "-----BEGIN " + label + "-----\n" + content + "\n-----END " + label + "-----\n";
     }
 }
