@@ -72,7 +72,7 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
     private Reconciler.Services services(ActorContext<Reconciler.Command> context, CompletionStage<Outcome> ended) {
         AwsSettings aws = settings.aws();
         EtcdSettings etcd = settings.etcd();
-        HttpEtcdClient etcdClient = HttpEtcdClient.create(context.getSystem(), etcd, Credentials.none());
+        HttpEtcdClient etcdClient = new HttpEtcdClient(context.getSystem(), etcd, Credentials.none());
         int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
         PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
         ImdsClient metadata = ImdsClient.create(context.getSystem(), aws);

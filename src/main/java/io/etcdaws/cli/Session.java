@@ -97,7 +97,7 @@ final class Session implements AutoCloseable {
 
     HttpEtcdClient client() throws CredentialsException {
         EtcdSettings etcd = settings.etcd();
-        return HttpEtcdClient.create(system, etcd, new CredentialFiles(etcd).load());
+        return new HttpEtcdClient(system, etcd, new CredentialFiles(etcd).load());
     }
 
     Endpoint endpoint(Address address) {

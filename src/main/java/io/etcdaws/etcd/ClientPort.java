@@ -1,5 +1,8 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.etcd.MembersApi.Dialect;
@@ -7,23 +10,15 @@ import io.etcdaws.etcd.MembersApi.Status;
 import io.etcdaws.membership.PeerState.Api;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A member's client port. Finds out which API it supports. */
 record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
-    /**
-     * A supported API.
-     *
-     * @param status what the member reports about itself
-     */
+    /** A supported API, and what the member reports through it. */
     record Found(MembersApi api, Status status) {}
 
     CompletionStage<VersionReply> version() {
-        return conversation
-                .send(baseUrl, HttpRequest.GET("/version"))
-                .thenApply(reply -> EtcdJson.read(reply, VersionReply::of));
+        return conversation.get(baseUrl, "/version", VersionReply::of);
     }
 
     MembersApi speaking(Dialect dialect) {
@@ -39,23 +34,16 @@ record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
 
     private CompletionStage<Found> tryInTurn(List<Dialect> candidates, int next, EtcdException otherwise) {
         if (next == candidates.size()) {
-            return CompletableFuture.failedFuture(otherwise);
+            return failedFuture(otherwise);
         }
         MembersApi api = speaking(candidates.get(next));
-        return api.status()
-                .handle((status, failure) -> {
-                    if (failure == null) {
-                        return CompletableFuture.completedFuture(new Found(api, status));
-                    }
-                    EtcdException why = EtcdException.of(failure);
-                    return switch (why.kind()) {
-                        case UNSUPPORTED -> tryInTurn(candidates, next + 1, otherwise);
-                        // The v2 API may still work, for example during an upgrade from etcd 2.
-                        case GATEWAY, NOT_CAPABLE -> tryInTurn(candidates, next + 1, why);
-                        default -> CompletableFuture.<Found>failedFuture(why);
-                    };
-                })
-                .thenCompose(stage -> stage);
+        return Stages.branch(
+                api.status(), status -> completedFuture(new Found(api, status)), why -> switch (why.kind()) {
+                    case UNSUPPORTED -> tryInTurn(candidates, next + 1, otherwise);
+                    // The v2 API may still work, for example during an upgrade from etcd 2.
+                    case GATEWAY, NOT_CAPABLE -> tryInTurn(candidates, next + 1, why);
+                    default -> failedFuture(why);
+                });
     }
 
     private List<Dialect> candidates(VersionReply version) {
@@ -94,16 +82,11 @@ record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
         };
     }
 
-    CompletionStage<MemberMetrics> metrics() {
-        return conversation
-                .send(baseUrl, HttpRequest.GET("/metrics"))
-                .thenApply(reply -> EtcdJson.read(reply, MemberMetrics::of));
-    }
-
     /** Whether {@code /health} confirms a quorum. Ignores an exceeded space quota, which it also reports. */
     CompletionStage<Boolean> healthy() {
-        return conversation
-                .send(baseUrl, HttpRequest.GET("/health?exclude=NOSPACE"))
-                .thenApply(reply -> reply.ok() && EtcdJson.readBoolean(EtcdJson.object(reply), "health"));
+        return conversation.get(
+                baseUrl,
+                "/health?exclude=NOSPACE",
+                reply -> reply.ok() && reply.json().isTrue("health"));
     }
 }

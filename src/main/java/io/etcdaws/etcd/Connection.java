@@ -4,7 +4,6 @@ import io.etcdaws.etcd.EtcdException.Kind;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Locale;
@@ -15,8 +14,6 @@ import javax.net.ssl.SSLException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.ClientTransport;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.OutgoingConnection;
 import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -28,7 +25,6 @@ import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.http.scaladsl.model.IllegalResponseException;
 import org.apache.pekko.http.scaladsl.model.ParsingException;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.KillSwitches;
@@ -48,28 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection {
     private static final long LARGEST_BODY_BYTES = 1024 * 1024;
-    private static final Duration LONGER_THAN_ANY_DEADLINE = Duration.ofMinutes(5);
-
-    /** Shared settings. */
-    record Making(ActorSystem<?> system, OutgoingConnectionBuilder builder, ClientConnectionSettings settings) {
-        static Making of(ActorSystem<?> system) {
-            // The caller has its own, shorter timeout.
-            ClientConnectionSettings defaults = ClientConnectionSettings.create(system.classicSystem());
-            ClientConnectionSettings settings = defaults
-                    // Only one header is needed.
-                    .withParserSettings(defaults.getParserSettings().withModeledHeaderParsing(false))
-                    .withConnectingTimeout(LONGER_THAN_ANY_DEADLINE)
-                    .withIdleTimeout(LONGER_THAN_ANY_DEADLINE);
-            return new Making(system, Http.get(system).connectionTo("localhost"), settings);
-        }
-
-        OutgoingConnectionBuilder to(URI url, Credentials credentials) {
-            return builder.toHost(url.getHost().replaceAll("[\\[\\]]", ""))
-                    .toPort(url.getPort())
-                    .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(credentials::engineFor))
-                    .withClientConnectionSettings(settings);
-        }
-    }
+    static final Duration LONGER_THAN_ANY_DEADLINE = Duration.ofMinutes(5);
 
     private record Asked(String label, CompletableFuture<HttpReply> reply) {}
 
@@ -81,32 +56,24 @@ final class Connection {
     private final AtomicReference<@Nullable Asked> asked = new AtomicReference<>();
     private volatile boolean connected;
     private volatile boolean ended;
-    private volatile boolean used;
 
-    Connection(Making making, Credentials credentials, String baseUrl) {
-        this.system = making.system();
+    Connection(Connections pool, String baseUrl) {
+        this.system = pool.system();
         this.baseUrl = baseUrl;
         this.killSwitch = KillSwitches.shared(baseUrl);
-        Pair<Pair<BoundedSourceQueue<HttpRequest>, CompletionStage<OutgoingConnection>>, CompletionStage<Done>>
-                running = Source.<HttpRequest>queue(1)
-                        .viaMat(to(making, credentials, URI.create(baseUrl), killSwitch), Keep.both())
-                        .mapAsync(1, this::whole)
-                        .toMat(Sink.foreach(this::answered), Keep.both())
-                        // The caller handles failures.
-                        .addAttributes(Attributes.logLevels(
-                                Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff()))
-                        .run(system);
+        OutgoingConnectionBuilder builder = pool.builderFor(baseUrl, new AbortableTransport());
+        var running = Source.<HttpRequest>queue(1)
+                .viaMat(baseUrl.startsWith("https:") ? builder.https() : builder.http(), Keep.both())
+                .mapAsync(1, this::readBody)
+                .toMat(Sink.foreach(this::answered), Keep.both())
+                // The caller handles failures.
+                .addAttributes(Attributes.logLevels(
+                        Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff()))
+                .run(system);
         this.requests = running.first().first();
         this.end = running.second();
         running.first().second().thenRunAsync(() -> connected = true, system.executionContext());
         end.whenCompleteAsync((done, failure) -> ended(failure), system.executionContext());
-    }
-
-    private static Flow<HttpRequest, HttpResponse, CompletionStage<OutgoingConnection>> to(
-            Making making, Credentials credentials, URI url, SharedKillSwitch killSwitch) {
-        OutgoingConnectionBuilder builder = making.to(url, credentials)
-                .withClientConnectionSettings(making.settings().withTransport(new AbortableTransport(killSwitch)));
-        return "https".equals(url.getScheme()) ? builder.https() : builder.http();
     }
 
     /**
@@ -118,7 +85,6 @@ final class Connection {
     CompletionStage<HttpReply> ask(HttpRequest request, String label) {
         Asked now = new Asked(label, new CompletableFuture<>());
         asked.set(now);
-        used = true;
         if (!requests.offer(request).isEnqueued() || ended) {
             // The connection closed before the request.
             end.whenCompleteAsync((done, failure) -> ended(failure), system.executionContext());
@@ -126,7 +92,7 @@ final class Connection {
         return now.reply();
     }
 
-    private CompletionStage<HttpReply> whole(HttpResponse response) {
+    private CompletionStage<HttpReply> readBody(HttpResponse response) {
         Asked now = asked.get();
         String from = now == null ? baseUrl : now.label();
         if (response.entity() instanceof HttpEntity.Strict strict) {
@@ -164,10 +130,6 @@ final class Connection {
         }
     }
 
-    CompletionStage<Done> end() {
-        return end.exceptionally(failure -> Done.done());
-    }
-
     String baseUrl() {
         return baseUrl;
     }
@@ -180,13 +142,13 @@ final class Connection {
         return !ended;
     }
 
-    boolean isUsed() {
-        return used;
-    }
-
     /** Closes it after the current request. */
     void close() {
-        requests.complete();
+        try {
+            requests.complete();
+        } catch (IllegalStateException alreadyClosed) {
+            // etcd may close it at any moment.
+        }
     }
 
     /** Closes it now, which makes etcd cancel a call that hangs. */
@@ -222,15 +184,13 @@ final class Connection {
         }
         boolean connecting = failure instanceof StreamTcpException
                 && String.valueOf(failure.getMessage()).startsWith("Tcp command [Connect(");
+        String likely = baseUrl.startsWith("https:")
+                ? "etcd is stopping, does not use TLS, or requires a client certificate"
+                : "etcd is stopping, or requires TLS";
         return connecting
                 ? new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + failure.getMessage() + ")")
                 : new EtcdException(
-                        Kind.BROKEN,
-                        label + ": the connection was closed without an answer ("
-                                + (baseUrl.startsWith("https:")
-                                        ? "etcd is stopping, does not use TLS, or requires a client certificate"
-                                        : "etcd is stopping, or requires TLS")
-                                + ")");
+                        Kind.BROKEN, label + ": the connection was closed without an answer (" + likely + ")");
     }
 
     /** The last cause is the clearest: {@code No subject alternative names matching IP address …}. */
@@ -243,19 +203,13 @@ final class Connection {
     }
 
     /** A TCP connection that can be closed at once. Pekko HTTP would wait for the pending response. */
-    private static final class AbortableTransport extends ClientTransport {
-        private final SharedKillSwitch killSwitch;
-
-        AbortableTransport(SharedKillSwitch killSwitch) {
-            this.killSwitch = killSwitch;
-        }
-
+    private final class AbortableTransport extends ClientTransport {
         @Override
         public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
-                String host, int port, ClientConnectionSettings settings, org.apache.pekko.actor.ActorSystem system) {
+                String host, int port, ClientConnectionSettings settings, org.apache.pekko.actor.ActorSystem classic) {
             return Flow.of(ByteString.class)
                     .via(killSwitch.flow())
-                    .viaMat(ClientTransport.TCP().connectTo(host, port, settings, system), Keep.right())
+                    .viaMat(ClientTransport.TCP().connectTo(host, port, settings, classic), Keep.right())
                     .via(killSwitch.flow());
         }
     }

@@ -1,12 +1,15 @@
 package io.etcdaws.etcd;
 
+import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
+import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 
 /**
  * The connections with one set of credentials. Thread-safe.
@@ -15,103 +18,84 @@ import java.util.concurrent.atomic.AtomicReference;
  * never reused.
  */
 final class Connections {
-    private final Connection.Making making;
+    private final ActorSystem<?> system;
+    private final OutgoingConnectionBuilder builder;
+    private final ClientConnectionSettings settings;
     private final Credentials credentials;
-    private final Tokens tokens;
-    private final Map<String, Deque<Connection>> idle = new HashMap<>();
+    private final Deque<Connection> idle = new ArrayDeque<>();
+    private volatile Optional<String> token;
     private boolean closed;
 
-    Connections(Connection.Making making, Credentials credentials) {
-        this.making = making;
+    Connections(ActorSystem<?> system, Credentials credentials) {
+        this.system = system;
         this.credentials = credentials;
-        this.tokens = new Tokens(credentials.tokens());
+        this.token = credentials.tokens().stream().findFirst();
+        this.builder = Http.get(system).connectionTo("localhost");
+        ClientConnectionSettings defaults = ClientConnectionSettings.create(system.classicSystem());
+        this.settings = defaults
+                // Headers are only needed as text.
+                .withParserSettings(defaults.getParserSettings().withModeledHeaderParsing(false))
+                // The caller has its own, shorter timeout.
+                .withConnectingTimeout(Connection.LONGER_THAN_ANY_DEADLINE)
+                .withIdleTimeout(Connection.LONGER_THAN_ANY_DEADLINE);
+    }
+
+    ActorSystem<?> system() {
+        return system;
     }
 
     Credentials credentials() {
         return credentials;
     }
 
-    Tokens tokens() {
-        return tokens;
+    OutgoingConnectionBuilder builderFor(String baseUrl, ClientTransport transport) {
+        URI url = URI.create(baseUrl);
+        return builder.toHost(url.getHost().replaceAll("[\\[\\]]", ""))
+                .toPort(url.getPort())
+                .withCustomHttpsConnectionContext(ConnectionContext.httpsClient(credentials::engineFor))
+                .withClientConnectionSettings(settings.withTransport(transport));
     }
 
-    Connection take(String baseUrl) {
-        synchronized (this) {
-            Deque<Connection> kept = idle.getOrDefault(baseUrl, new ArrayDeque<>());
-            while (!kept.isEmpty()) {
-                Connection connection = kept.pop();
-                if (connection.isOpen()) {
-                    return connection;
-                }
-            }
-        }
-        return open(baseUrl);
+    synchronized Optional<Connection> takeIdle(String baseUrl) {
+        idle.removeIf(connection -> !connection.isOpen());
+        Optional<Connection> found =
+                idle.stream().filter(it -> it.baseUrl().equals(baseUrl)).findFirst();
+        found.ifPresent(idle::remove);
+        return found;
     }
 
-    Connection open(String baseUrl) {
-        Connection connection = new Connection(making, credentials, baseUrl);
-        connection.end().thenRunAsync(() -> forget(connection), making.system().executionContext());
-        return connection;
+    synchronized void keep(Connection connection) {
+        if (closed) {
+            connection.close();
+        } else {
+            idle.push(connection);
+        }
     }
 
-    void keep(Connection connection) {
-        synchronized (this) {
-            if (!closed && connection.isOpen()) {
-                idle.computeIfAbsent(connection.baseUrl(), url -> new ArrayDeque<>())
-                        .push(connection);
-                return;
-            }
-        }
-        connection.close();
+    synchronized void close() {
+        closed = true;
+        idle.forEach(Connection::close);
+        idle.clear();
     }
 
-    private synchronized void forget(Connection connection) {
-        idle.computeIfPresent(connection.baseUrl(), (url, kept) -> {
-            kept.remove(connection);
-            return kept.isEmpty() ? null : kept;
-        });
+    /** The token that is sent with each call. */
+    Optional<String> token() {
+        return token;
     }
 
-    void close() {
-        List<Connection> kept;
-        synchronized (this) {
-            closed = true;
-            kept = idle.values().stream().flatMap(Deque::stream).toList();
-            idle.clear();
-        }
-        kept.forEach(Connection::close);
+    void useToken(String accepted) {
+        token = Optional.of(accepted);
     }
 
-    /** The token that is sent with each call. Thread-safe. */
-    static final class Tokens {
-        private final List<String> known;
-        private final AtomicReference<Optional<String>> current;
-
-        /**
-         * Creates the tokens.
-         *
-         * @param known while etcd's key for tokens is replaced, a member accepts either that of the old key or that of the new one
-         */
-        Tokens(List<String> known) {
-            this.known = known;
-            this.current = new AtomicReference<>(known.stream().findFirst());
-        }
-
-        Optional<String> current() {
-            return current.get();
-        }
-
-        void set(String token) {
-            current.set(Optional.of(token));
-        }
-
-        /** Uses another one in place of a token that a member refused; empty if there is none. */
-        Optional<String> replace(Optional<String> refused) {
-            Optional<String> other = known.stream()
-                    .filter(token -> !Optional.of(token).equals(refused))
-                    .findFirst();
-            other.ifPresent(this::set);
-            return other;
-        }
+    /**
+     * Uses another token in place of one that a member refused; empty if there is none. While etcd's key for tokens is
+     * replaced, a member accepts either that of the old key or that of the new one.
+     */
+    Optional<String> replaceToken(Optional<String> refused) {
+        Optional<String> other = credentials.tokens().stream()
+                .filter(it -> !Optional.of(it).equals(refused))
+                .findFirst();
+        other.ifPresent(this::useToken);
+        return other;
     }
 }

@@ -1,5 +1,7 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.etcdaws.etcd.Credentials.Login;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.PeerUrl;
@@ -10,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -28,45 +31,42 @@ final class Conversation {
 
     private static final Logger log = LoggerFactory.getLogger(Conversation.class);
 
-    private final ActorSystem<?> system;
     private final Connections connections;
     private final Purpose purpose;
     private final Cancellable timer;
     private final Set<Exchange> open = new LinkedHashSet<>();
     private Optional<String> ended = Optional.empty();
 
-    Conversation(ActorSystem<?> system, Connections connections, Purpose purpose, Duration deadline) {
-        this.system = system;
+    Conversation(Connections connections, Purpose purpose, Duration deadline) {
         this.connections = connections;
         this.purpose = purpose;
-        this.timer = system.scheduler()
-                .scheduleOnce(deadline, () -> end("within " + inWords(deadline)), system.executionContext());
+        this.timer = after(deadline, () -> end("within " + inWords(deadline)));
     }
 
-    /**
-     * Sends a request. Any HTTP status counts as an answer.
-     *
-     * @return the reply, or an {@link EtcdException}
-     */
+    <T> CompletionStage<T> get(String baseUrl, String path, Function<HttpReply, T> reader) {
+        return send(baseUrl, HttpRequest.GET(path)).thenApply(reply -> reply.read(reader));
+    }
+
+    /** Any HTTP status counts as an answer. Fails with an {@link EtcdException}. */
     CompletionStage<HttpReply> send(String baseUrl, HttpRequest request) {
+        String label =
+                request.method().name() + " " + baseUrl + request.getUri().path();
         // Members may advertise invalid URLs.
         if (baseUrl.startsWith("https:") && connections.credentials().tls().isEmpty()) {
-            return CompletableFuture.failedFuture(new EtcdException(
+            return failedFuture(new EtcdException(
                     Kind.TLS, "it advertises " + baseUrl + ", but etcd.client-scheme and etcd.peer-scheme are http"));
         }
         Exchange exchange;
         synchronized (this) {
             if (ended.isPresent()) {
-                return CompletableFuture.failedFuture(new EtcdException(
-                        Kind.TIMED_OUT,
-                        request.method().name() + " " + baseUrl
-                                + request.getUri().path() + ": not sent, no time left " + ended.get()));
+                return failedFuture(
+                        new EtcdException(Kind.TIMED_OUT, label + ": not sent, no time left " + ended.get()));
             }
             try {
                 PeerUrl.parse(baseUrl);
-                exchange = new Exchange(baseUrl, request);
+                exchange = new Exchange(baseUrl, request, label);
             } catch (RuntimeException e) {
-                return CompletableFuture.failedFuture(new EtcdException(
+                return failedFuture(new EtcdException(
                         Kind.INVALID, "'" + baseUrl + "' is not a valid URL (" + e.getMessage() + ")"));
             }
             open.add(exchange);
@@ -78,13 +78,14 @@ final class Conversation {
         return connections.credentials().login();
     }
 
-    Connections.Tokens tokens() {
-        return connections.tokens();
+    Connections connections() {
+        return connections;
     }
 
     /** Runs an action later, even after the timeout. */
-    void after(Duration delay, Runnable action) {
-        system.scheduler().scheduleOnce(delay, action, system.executionContext());
+    Cancellable after(Duration delay, Runnable action) {
+        ActorSystem<?> system = connections.system();
+        return system.scheduler().scheduleOnce(delay, action, system.executionContext());
     }
 
     void close() {
@@ -121,16 +122,15 @@ final class Conversation {
         /** Null once the reply has arrived, because others may then use the connection. */
         private final AtomicReference<@Nullable Connection> connection = new AtomicReference<>();
 
-        Exchange(String baseUrl, HttpRequest request) {
+        Exchange(String baseUrl, HttpRequest request, String label) {
             this.baseUrl = baseUrl;
             this.request = request;
-            this.label =
-                    request.method().name() + " " + baseUrl + request.getUri().path();
-            send(purpose == Purpose.QUESTION ? connections.take(baseUrl) : connections.open(baseUrl));
+            this.label = label;
+            send(purpose == Purpose.QUESTION ? connections.takeIdle(baseUrl) : Optional.empty());
         }
 
-        private void send(Connection through) {
-            boolean kept = through.isUsed();
+        private void send(Optional<Connection> kept) {
+            Connection through = kept.orElseGet(() -> new Connection(connections, baseUrl));
             connection.set(through);
             if (reply.isDone()) {
                 through.abort(new EtcdException(Kind.TIMED_OUT, label + ": timed out"));
@@ -139,9 +139,9 @@ final class Conversation {
             through.ask(request, label).whenComplete((answer, failure) -> {
                 if (failure == null) {
                     answered(through, answer);
-                } else if (kept && EtcdException.of(failure).kind() == Kind.BROKEN) {
+                } else if (kept.isPresent() && EtcdException.of(failure).kind() == Kind.BROKEN) {
                     // The connection was closed while it was idle, for example because etcd stopped.
-                    send(connections.open(baseUrl));
+                    send(Optional.empty());
                 } else {
                     log.debug("{}: {}", label, failure);
                     reply.completeExceptionally(failure);

@@ -42,11 +42,15 @@ public interface EtcdClient {
      */
     record Lock(PeerState.Api api, String handle) {}
 
-    sealed interface LockAttempt {
-        /** Held, until it is released or expires. */
-        record Taken(Lock lock) implements LockAttempt {}
+    /** Who holds the lock after an attempt, and the lock itself if the attempt took it. */
+    record LockAttempt(String holder, Optional<Lock> taken) {
+        public static LockAttempt takenBy(String holder, Lock lock) {
+            return new LockAttempt(holder, Optional.of(lock));
+        }
 
-        record HeldBy(String holder) implements LockAttempt {}
+        public static LockAttempt heldBy(String other) {
+            return new LockAttempt(other, Optional.empty());
+        }
     }
 
     /**

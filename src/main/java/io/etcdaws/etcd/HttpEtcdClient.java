@@ -13,6 +13,7 @@ import io.etcdaws.membership.PeerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,43 +31,28 @@ public final class HttpEtcdClient implements EtcdClient {
     private static final int MOST_DIALECTS = 200;
     private static final Duration LONGEST_CALL = Duration.ofMinutes(5);
 
-    private final ActorSystem<?> system;
     private final EtcdSettings settings;
-    private final Connection.Making making;
     private final Map<String, Dialect> dialects = new ConcurrentHashMap<>();
     private final Set<ClusterId> restored = ConcurrentHashMap.newKeySet();
     private volatile Connections connections;
 
-    private HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
-        this.system = system;
+    public HttpEtcdClient(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
         this.settings = settings;
-        this.making = Connection.Making.of(system);
-        this.connections = new Connections(making, credentials);
-    }
-
-    public static HttpEtcdClient create(ActorSystem<?> system, EtcdSettings settings, Credentials credentials) {
-        return new HttpEtcdClient(system, settings, credentials);
+        this.connections = new Connections(system, credentials);
     }
 
     /** Uses these credentials from the next call on. */
     public void use(Credentials credentials) {
         Connections before = connections;
         if (!before.credentials().equals(credentials)) {
-            connections = new Connections(making, credentials);
+            connections = new Connections(before.system(), credentials);
             before.close();
         }
     }
 
     @Override
     public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
-        // Leaves time to report what is known.
-        return ask(
-                deadline.minus(margin(deadline)),
-                conversation -> new PeerProbe(
-                                conversation,
-                                clientPort(conversation, peer),
-                                new PeerPort(conversation, peer.peerUrl(), restored))
-                        .run());
+        return ask(withMargin(deadline), it -> new PeerProbe(it, clientPort(it, peer), peerPort(it, peer)).run());
     }
 
     @Override
@@ -74,7 +60,7 @@ public final class HttpEtcdClient implements EtcdClient {
         VersionReply version =
                 new VersionReply(before.version(), EtcdVersion.parse(before.version()), before.clusterVersion());
         return ask(
-                        deadline.minus(margin(deadline)),
+                        withMargin(deadline),
                         conversation -> clientPort(conversation, peer).find(version))
                 .handle((found, failure) -> failure == null && found.status().confirms(before)
                         ? before.at(found.status().index(), found.status().database())
@@ -86,13 +72,14 @@ public final class HttpEtcdClient implements EtcdClient {
      * second for each GB or longer.
      */
     public CompletionStage<OptionalLong> revision(Endpoint of) {
-        return ask(LONGEST_CALL, conversation -> new PeerPort(conversation, of.peerUrl(), restored).revision());
+        return ask(LONGEST_CALL, conversation -> peerPort(conversation, of).revision());
     }
 
-    private static Duration margin(Duration deadline) {
+    /** Leaves time to report what is known. */
+    private static Duration withMargin(Duration deadline) {
         Duration tenth = deadline.dividedBy(10);
         Duration most = Duration.ofMillis(200);
-        return tenth.compareTo(most) < 0 ? tenth : most;
+        return deadline.minus(tenth.compareTo(most) < 0 ? tenth : most);
     }
 
     @Override
@@ -102,7 +89,7 @@ public final class HttpEtcdClient implements EtcdClient {
 
     @Override
     public CompletionStage<List<Member>> change(Endpoint via, MembershipChange change) {
-        return call(via, api -> api.change(change));
+        return call(via, change::accept);
     }
 
     @Override
@@ -137,24 +124,18 @@ public final class HttpEtcdClient implements EtcdClient {
 
     /** Starts to stream a snapshot of a member's data. The member needs no quorum for that. */
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
-        Credentials credentials = connections.credentials();
-        return call(via, api -> {
-            V3Api v3 = v3(api, via);
-            // The revision is read first, so that the snapshot holds at least what it says.
-            return v3.status()
-                    .thenCompose(status -> v3.members(false)
-                            .thenCombine(
-                                    v3.token(),
-                                    (list, token) -> new SnapshotCall(making, via.clientUrl())
-                                            .start(credentials, token)
-                                            .thenApply(data -> new MemberSnapshot(
-                                                    status.cluster(),
-                                                    list.members(),
-                                                    v3.dialect().version().toString(),
-                                                    status.revision(),
-                                                    data)))
-                            .thenCompose(stage -> stage));
-        });
+        // The revision is read first, so that the snapshot holds at least what it says.
+        return call(via, api -> v3(api, via).status().thenCompose(status -> snapshot(v3(api, via), status)));
+    }
+
+    private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MembersApi.Status status) {
+        SnapshotCall call = new SnapshotCall(api.conversation().connections(), api.baseUrl());
+        String version = api.dialect().version().text();
+        CompletionStage<MemberList> members = api.members(false);
+        CompletionStage<Optional<String>> token = api.token();
+        return members.thenCompose(list -> token.thenCompose(call::start)
+                .thenApply(data ->
+                        new MemberSnapshot(status.cluster(), list.members(), version, status.revision(), data)));
     }
 
     /**
@@ -173,7 +154,7 @@ public final class HttpEtcdClient implements EtcdClient {
 
     /** Makes a member hash its keys up to a revision. That delays its writes for about a second per gigabyte. */
     public CompletionStage<KeysHash> hash(Endpoint via, long revision) {
-        return ask(LONGEST_CALL, conversation -> new PeerPort(conversation, via.peerUrl(), restored).hash(revision));
+        return ask(LONGEST_CALL, conversation -> peerPort(conversation, via).hash(revision));
     }
 
     /** Makes a member shrink its database file. It does not answer anything else until that is done. */
@@ -187,9 +168,7 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     public CompletionStage<MemberMetrics> metrics(Endpoint of) {
-        return ask(
-                settings.changeTimeout(),
-                conversation -> clientPort(conversation, of).metrics());
+        return ask(settings.changeTimeout(), it -> it.get(of.clientUrl(), "/metrics", MemberMetrics::of));
     }
 
     @Override
@@ -210,7 +189,7 @@ public final class HttpEtcdClient implements EtcdClient {
 
     private <T> CompletionStage<T> call(
             Endpoint via, Duration deadline, Function<MembersApi, CompletionStage<T>> request) {
-        Conversation conversation = new Conversation(system, connections, Purpose.CHANGE, deadline);
+        Conversation conversation = new Conversation(connections, Purpose.CHANGE, deadline);
         return api(clientPort(conversation, via), via).thenCompose(request).whenComplete((answer, failure) -> {
             conversation.close();
             if (failure != null && EtcdException.of(failure).kind() == Kind.UNSUPPORTED) {
@@ -236,8 +215,12 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     private <T> CompletionStage<T> ask(Duration deadline, Function<Conversation, CompletionStage<T>> question) {
-        Conversation conversation = new Conversation(system, connections, Purpose.QUESTION, deadline);
+        Conversation conversation = new Conversation(connections, Purpose.QUESTION, deadline);
         return question.apply(conversation).whenComplete((answer, failure) -> conversation.close());
+    }
+
+    private PeerPort peerPort(Conversation conversation, Endpoint at) {
+        return new PeerPort(conversation, at.peerUrl(), restored);
     }
 
     private ClientPort clientPort(Conversation conversation, Endpoint at) {

@@ -1,6 +1,9 @@
 package io.etcdaws.etcd;
 
+import com.google.gson.JsonParseException;
+import io.etcdaws.membership.ClusterId;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A complete HTTP response.
@@ -22,6 +25,33 @@ record HttpReply(String from, int status, Optional<String> clusterId, Optional<S
             throw Refusals.of(this);
         }
         return this;
+    }
+
+    /** Reads this reply, and names it in the failure if it has unexpected content. */
+    <T> T read(Function<HttpReply, T> reader) {
+        try {
+            return reader.apply(this);
+        } catch (JsonParseException | IllegalStateException | IllegalArgumentException | ClassCastException e) {
+            throw garbled("with an answer that is not from etcd ('" + excerpt() + "': " + e.getMessage() + ")");
+        }
+    }
+
+    <T> T readJson(Function<EtcdJson, T> reader) {
+        return read(reply -> reader.apply(EtcdJson.parse(body)));
+    }
+
+    EtcdJson json() {
+        return readJson(json -> json);
+    }
+
+    /** Only within {@link #read}. */
+    ClusterId cluster() {
+        return ClusterId.parseHex(
+                clusterId.orElseThrow(() -> new IllegalArgumentException("no header X-Etcd-Cluster-Id")));
+    }
+
+    EtcdException garbled(String why) {
+        return new EtcdException(EtcdException.Kind.GARBLED, from + ": HTTP " + status + " " + why);
     }
 
     /** The start of the body, for messages. */

@@ -1,12 +1,13 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Locked;
 import io.etcdaws.etcd.ChangeOutcome.Overtaken;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.etcd.EtcdClient.Lock;
-import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.ClusterView;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -127,7 +127,7 @@ final class LockedChange extends ChangeAttempt {
 
     /** Otherwise this process would wait for its own lock. */
     private CompletionStage<Void> releaseEarlier(Endpoint sender) {
-        CompletionStage<Void> released = CompletableFuture.completedFuture(null);
+        CompletionStage<Void> released = completedFuture(null);
         for (Lock lock : context.unreleased()) {
             released = released.thenCompose(ignored -> release(sender, lock).exceptionally(failure -> null));
         }
@@ -146,9 +146,9 @@ final class LockedChange extends ChangeAttempt {
         sinceLockWasAsked = context.elapsedTime().start();
         return Stages.branch(
                 client.lock(route.sender(), context.holder()),
-                attempt -> attempt instanceof LockAttempt.Taken taken
-                        ? underLock(route, taken.lock())
-                        : done(new Locked(((LockAttempt.HeldBy) attempt).holder())),
+                attempt -> attempt.taken().isPresent()
+                        ? underLock(route, attempt.taken().get())
+                        : done(new Locked(attempt.holder())),
                 why -> why.kind() == Kind.NO_SPACE && change.neverCostsQuorum(basis)
                         ? readList(route)
                         : done(lockRefused(why)));
@@ -204,7 +204,7 @@ final class LockedChange extends ChangeAttempt {
     /** Whether only this node cannot reach the member that is to be removed, according to the leader. */
     private CompletionStage<Boolean> isCutOff() {
         if (!(change instanceof Remove remove) || !remove.mayBeCutOff()) {
-            return CompletableFuture.completedFuture(false);
+            return completedFuture(false);
         }
         return receivedByLeader(remove.member())
                 .thenCompose(before -> after(TEN_HEARTBEATS, () -> receivedByLeader(remove.member()))
@@ -217,14 +217,14 @@ final class LockedChange extends ChangeAttempt {
         return leaderAnswers
                 ? client.received(via.get(0), from.id())
                         .handle((bytes, failure) -> failure == null ? OptionalLong.of(bytes) : OptionalLong.empty())
-                : CompletableFuture.completedFuture(OptionalLong.empty());
+                : completedFuture(OptionalLong.empty());
     }
 
     private CompletionStage<Void> transferLeadership(Route route) {
         boolean liveLeader =
                 change instanceof Remove remove && basis.leads(remove.member()) && basis.healthy(remove.member());
         if (!liveLeader || route.removed().isEmpty() || route.senderId().isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return completedFuture(null);
         }
         // If it fails, the removal only costs an election.
         return client.transferLeadership(route.removed().get(), route.senderId().get())

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** One of etcd's two APIs on one member. See {@link EtcdClient} for the calls. */
-interface MembersApi {
+interface MembersApi extends MembershipChange.Visitor<CompletionStage<List<Member>>> {
     /**
      * The API and version of a member.
      *
@@ -36,7 +36,6 @@ interface MembersApi {
      * @param term its raft term, or 0 if unknown
      * @param index its applied raft index, or 0 if unknown
      * @param revision that of its key space, or 0 if unknown
-     * @param database its database file
      */
     record Status(
             ClusterId cluster,
@@ -62,8 +61,6 @@ interface MembersApi {
     CompletionStage<Status> status();
 
     CompletionStage<MemberList> members(boolean quorumRead);
-
-    CompletionStage<List<Member>> change(MembershipChange change);
 
     CompletionStage<Void> transferLeadership(MemberId target);
 

@@ -44,12 +44,11 @@ public final class MembershipLock implements AutoCloseable {
     }
 
     public Optional<String> otherHolder() {
-        return attempt.flatMap(
-                it -> it instanceof LockAttempt.HeldBy other ? Optional.of(other.holder()) : Optional.empty());
+        return attempt.filter(it -> !isHeld()).map(LockAttempt::holder);
     }
 
     boolean isHeld() {
-        return attempt.filter(LockAttempt.Taken.class::isInstance).isPresent();
+        return attempt.flatMap(LockAttempt::taken).isPresent();
     }
 
     /** Whether less than half of its time is left. */
@@ -59,9 +58,8 @@ public final class MembershipLock implements AutoCloseable {
 
     @Override
     public void close() {
-        if (attempt.isPresent() && attempt.get() instanceof LockAttempt.Taken taken) {
-            // If this fails, the lock expires by itself.
-            EtcdException.await(client.unlock(via, taken.lock()).exceptionally(failure -> null));
-        }
+        // If this fails, the lock expires by itself.
+        attempt.flatMap(LockAttempt::taken)
+                .ifPresent(lock -> EtcdException.await(client.unlock(via, lock).exceptionally(failure -> null)));
     }
 }

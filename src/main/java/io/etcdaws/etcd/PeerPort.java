@@ -1,7 +1,8 @@
 package io.etcdaws.etcd;
 
-import com.google.gson.JsonObject;
-import io.etcdaws.etcd.EtcdException.Kind;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.gson.JsonParser;
 import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Member;
@@ -9,10 +10,7 @@ import io.etcdaws.membership.MemberId;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
@@ -31,45 +29,35 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
      * What the peer port reports.
      *
      * @param members the member list, or the initial cluster
-     * @param restored whether the cluster has data without a version, because it was restored from a snapshot
+     * @param forming whether the cluster has never had a quorum, and so has no data
      */
-    record ClusterInfo(ClusterId cluster, List<Member> members, String clusterVersion, boolean restored) {
-        /** Whether the cluster has never had a quorum, and so has no data. */
-        boolean forming() {
-            return clusterVersion.equals(NOT_DECIDED) && !restored;
-        }
-
-        private ClusterInfo asRestored() {
-            return new ClusterInfo(cluster, members, clusterVersion, true);
-        }
-    }
+    record ClusterInfo(ClusterId cluster, List<Member> members, String clusterVersion, boolean forming) {}
 
     CompletionStage<ClusterInfo> readClusterInfo() {
         return get("/version")
-                .thenApply(reply -> EtcdJson.read(reply, it -> clusterVersionOf(it)))
-                .thenCompose(version ->
-                        get("/members").thenApply(reply -> EtcdJson.read(reply, it -> info(it, version))))
-                .thenCompose(this::withRestored);
+                .thenApply(reply -> reply.readJson(PeerPort::clusterVersionIn))
+                .thenCompose(version -> get("/members").thenCompose(reply -> {
+                    ClusterId cluster = reply.read(HttpReply::cluster);
+                    List<Member> members = reply.read(PeerPort::membersIn);
+                    return isForming(cluster, version)
+                            .thenApply(forming -> new ClusterInfo(cluster, members, version, forming));
+                }));
     }
 
     /**
      * A restored cluster reports no version before its first quorum, like a new one. Only its revision shows the
      * difference. The result is kept, because etcd computes a hash for it.
      */
-    private CompletionStage<ClusterInfo> withRestored(ClusterInfo info) {
-        if (!info.forming()) {
-            return CompletableFuture.completedFuture(info);
-        }
-        if (restored.contains(info.cluster())) {
-            return CompletableFuture.completedFuture(info.asRestored());
+    private CompletionStage<Boolean> isForming(ClusterId cluster, String clusterVersion) {
+        if (!clusterVersion.equals(NOT_DECIDED) || restored.contains(cluster)) {
+            return completedFuture(false);
         }
         return revision().thenApply(revision -> {
-            // etcd before 3.4 does not have this path.
-            if (revision.isEmpty() || revision.getAsLong() <= FIRST_REVISION) {
-                return info;
+            boolean hasData = revision.orElse(FIRST_REVISION) > FIRST_REVISION;
+            if (hasData) {
+                restored.add(cluster);
             }
-            restored.add(info.cluster());
-            return info.asRestored();
+            return !hasData;
         });
     }
 
@@ -78,61 +66,51 @@ record PeerPort(Conversation conversation, String baseUrl, Set<ClusterId> restor
         return askForHash(0)
                 .thenApply(reply -> reply.status() == NOT_FOUND
                         ? OptionalLong.empty()
-                        : OptionalLong.of(EtcdJson.read(reply, it -> revision(it))));
-    }
-
-    private CompletionStage<HttpReply> askForHash(long revision) {
-        HttpRequest question = HttpRequest.GET("/members/hashkv")
-                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, "{\"revision\":" + revision + "}"));
-        return conversation.send(baseUrl, question);
+                        : OptionalLong.of(reply.readJson(PeerPort::revisionIn)));
     }
 
     CompletionStage<KeysHash> hash(long revision) {
-        return askForHash(revision).thenApply(reply -> {
-            JsonObject answer = EtcdJson.object(reply.orRefusal());
-            return new KeysHash(
-                    revision(reply),
-                    // -1 if there was no compaction yet.
-                    answer.get("compact_revision").getAsLong(),
-                    EtcdJson.unsigned(answer, "hash"));
+        return askForHash(revision)
+                .thenApply(reply -> reply.orRefusal().readJson(answer -> {
+                    long compacted =
+                            Long.parseLong(answer.text("compact_revision")); // -1 if there was no compaction yet.
+                    return new KeysHash(revisionIn(answer), compacted, answer.unsigned("hash"));
+                }));
+    }
+
+    private CompletionStage<HttpReply> askForHash(long revision) {
+        EtcdJson question = EtcdJson.parse("{\"revision\":" + revision + "}");
+        return conversation.send(baseUrl, question.asBodyOf(HttpRequest.GET("/members/hashkv")));
+    }
+
+    private CompletionStage<HttpReply> get(String path) {
+        return conversation.get(baseUrl, path, reply -> {
+            if (!reply.ok()) {
+                throw reply.garbled("('" + reply.excerpt() + "'). Is this the peer port of etcd?");
+            }
+            return reply;
         });
     }
 
-    private static long revision(HttpReply reply) {
-        long revision = EtcdJson.unsigned(EtcdJson.inner(EtcdJson.object(reply), "header"), "revision");
+    private static long revisionIn(EtcdJson answer) {
+        long revision = answer.object("header").unsigned("revision");
         if (revision == 0) {
             throw new IllegalArgumentException("no revision");
         }
         return revision;
     }
 
-    private CompletionStage<HttpReply> get(String path) {
-        return conversation.send(baseUrl, HttpRequest.GET(path)).thenApply(reply -> {
-            if (!reply.ok()) {
-                throw new EtcdException(
-                        Kind.GARBLED,
-                        reply.from() + ": HTTP " + reply.status() + " ('" + reply.excerpt()
-                                + "'). Is this the peer port of etcd?");
-            }
-            return reply;
-        });
-    }
-
-    private static String clusterVersionOf(HttpReply reply) {
-        String version = EtcdJson.text(EtcdJson.object(reply), "etcdcluster");
+    private static String clusterVersionIn(EtcdJson answer) {
+        String version = answer.text("etcdcluster");
         if (version.isEmpty()) {
             throw new IllegalArgumentException("no cluster version");
         }
         return version;
     }
 
-    private static ClusterInfo info(HttpReply reply, String clusterVersion) {
-        String cluster =
-                reply.clusterId().orElseThrow(() -> new IllegalArgumentException("no header X-Etcd-Cluster-Id"));
-        return new ClusterInfo(
-                ClusterId.parseHex(cluster),
-                EtcdJson.members(EtcdJson.array(reply), "id", MemberId::parseDecimal),
-                clusterVersion,
-                false);
+    private static List<Member> membersIn(HttpReply reply) {
+        return EtcdJson.objectsIn(JsonParser.parseString(reply.body()))
+                .map(it -> it.toMember("id", MemberId::parseDecimal))
+                .toList();
     }
 }

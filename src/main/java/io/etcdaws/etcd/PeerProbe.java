@@ -1,5 +1,7 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.etcdaws.etcd.ClientPort.Found;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
@@ -15,112 +17,76 @@ import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Probes the client port, and the peer port if that does not answer. {@link EtcdClient#probe} documents the result. */
 record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peerPort) {
-    private enum PortResult {
-        ANSWERED,
-        REFUSED,
-        NO_CONNECTION,
-        /** Connected, but no answer. */
-        MUTE,
-        /** The first answers arrived, the later ones did not. */
-        STALLED,
-        REJECTED
-    }
-
-    /** A port's answer or failure. */
-    private record Side<T>(Optional<T> answer, PortResult result, String detail) {}
-
-    /** When to ask the other port as well. */
+    /** When to ask a second question as well. */
     private static final Duration LATE = Duration.ofMillis(300);
+
+    /** Any other failure means that something is there, and rejects the request. */
+    private static final Set<Kind> NO_ANSWER = Set.of(Kind.CONNECTION_REFUSED, Kind.NO_CONNECTION, Kind.TIMED_OUT);
 
     /** Never fails. */
     CompletionStage<PeerState> run() {
-        CompletionStage<Side<PeerState>> client = askClientPort();
-        CompletionStage<Optional<Side<ClusterInfo>>> peer = unless(
-                client.thenApply(side -> side.answer().isPresent()),
-                () -> side(peerPort.readClusterInfo(), PeerProbe::result).thenApply(Optional::of));
-        return client.thenCompose(side -> side.answer().isPresent()
-                ? CompletableFuture.completedFuture(side.answer().get())
-                : peer.thenApply(info -> classify(side, info.orElseThrow())));
+        CompletableFuture<VersionReply> version = clientPort.version().toCompletableFuture();
+        CompletionStage<PeerState> client =
+                version.thenCompose(clientPort::find).thenCompose(this::readMember);
+        CompletionStage<ClusterInfo> peer = ifFailedOrLate(client, peerPort::readClusterInfo);
+        return client.exceptionallyCompose(failure -> {
+            ClientFailure failed = new ClientFailure(EtcdException.of(failure), !version.isCompletedExceptionally());
+            return peer.handle((info, why) -> why == null ? failed.with(info) : failed.with(EtcdException.of(why)));
+        });
     }
 
-    /** Asks a second question if the first fails or is late. */
-    private <T> CompletionStage<Optional<T>> unless(
-            CompletionStage<Boolean> useful, Supplier<CompletionStage<Optional<T>>> question) {
-        CompletableFuture<Boolean> instead = new CompletableFuture<>();
-        useful.thenAccept(it -> instead.complete(!it));
-        conversation.after(LATE, () -> instead.complete(true));
-        return instead.thenCompose(
-                asked -> asked ? question.get() : CompletableFuture.completedFuture(Optional.empty()));
-    }
-
-    private CompletionStage<Side<PeerState>> askClientPort() {
-        return side(clientPort.version(), PeerProbe::result)
-                .thenCompose(side -> side.answer().isPresent()
-                        ? side(clientPort.find(side.answer().get()).thenCompose(this::serving), PeerProbe::laterResult)
-                        : CompletableFuture.completedFuture(
-                                new Side<>(Optional.empty(), side.result(), side.detail())));
+    /** Asks a second question. Never completes if the first one is answered in time. */
+    private <T> CompletionStage<T> ifFailedOrLate(CompletionStage<?> first, Supplier<CompletionStage<T>> second) {
+        CompletableFuture<Boolean> needed = new CompletableFuture<>();
+        first.whenComplete((answer, failure) -> needed.complete(failure != null));
+        conversation.after(LATE, () -> needed.complete(true));
+        return needed.thenCompose(ask -> ask ? second.get() : new CompletableFuture<>());
     }
 
     /** Collects what the member reports in time. */
-    private CompletionStage<PeerState> serving(Found found) {
-        Status status = found.status();
-        if (status.leader().isEmpty()) {
+    private CompletionStage<PeerState> readMember(Found found) {
+        MembersApi api = found.api();
+        if (found.status().leader().isEmpty()) {
             // Without a leader, requests that need a quorum would time out.
-            return optional(found.api().members(false))
-                    .thenApply(list -> serving(found, list.map(MemberList::members), false));
+            return collect(found, api.members(false), completedFuture(false));
         }
-        CompletionStage<QuorumRead> quorum = found.api().dialect().readsThroughQuorum()
-                ? found.api().members(true).handle(QuorumRead::of)
-                : CompletableFuture.completedFuture(QuorumRead.IMPOSSIBLE);
-        CompletionStage<Optional<MemberList>> local = unless(
-                quorum.thenApply(read -> read.list().isPresent()),
-                () -> optional(found.api().members(false)));
-        CompletionStage<Boolean> health = quorum.thenCompose(read -> isHealthy(status, read));
-        return quorum.thenCombine(
-                        local, (read, own) -> read.list().or(() -> own).map(MemberList::members))
-                .thenCombine(health, (members, healthy) -> serving(found, members, healthy));
-    }
-
-    /** A member list that a quorum has confirmed says the same as etcd's health check, which costs another request. */
-    private CompletionStage<Boolean> isHealthy(Status status, QuorumRead read) {
-        return read.list().isEmpty() && read.granted()
-                ? optional(clientPort.healthy()).thenApply(it -> it.orElse(false))
-                : CompletableFuture.completedFuture(
-                        read.granted() && !status.database().corrupt());
-    }
-
-    /**
-     * The result of a read through a quorum.
-     *
-     * @param granted whether the read succeeded, or failed for a reason that says nothing about the quorum
-     */
-    private record QuorumRead(boolean granted, Optional<MemberList> list) {
-        static final QuorumRead IMPOSSIBLE = new QuorumRead(true, Optional.empty());
-
-        static QuorumRead of(MemberList list, @Nullable Throwable failure) {
-            if (failure == null) {
-                return new QuorumRead(true, Optional.of(list));
-            }
-            Kind kind = EtcdException.of(failure).kind();
-            return new QuorumRead(kind == Kind.DENIED || kind == Kind.LEARNER, Optional.empty());
+        if (!api.dialect().readsThroughQuorum()) {
+            return collect(found, api.members(false), clientPort.healthy());
         }
+        CompletionStage<MemberList> confirmed = api.members(true);
+        CompletionStage<MemberList> local = ifFailedOrLate(confirmed, () -> api.members(false));
+        CompletionStage<Boolean> healthy = Stages.branch(
+                confirmed,
+                // A list that a quorum has confirmed says the same as etcd's health check, which costs another request.
+                list -> completedFuture(!found.status().database().corrupt()),
+                // These two refusals say nothing about the quorum.
+                why -> why.kind() == Kind.DENIED || why.kind() == Kind.LEARNER
+                        ? clientPort.healthy()
+                        : completedFuture(false));
+        return collect(found, confirmed.exceptionallyCompose(failure -> local), healthy);
     }
 
-    private static Serving serving(Found found, Optional<List<Member>> members, boolean healthy) {
+    private static CompletionStage<PeerState> collect(
+            Found found, CompletionStage<MemberList> list, CompletionStage<Boolean> health) {
+        return list.thenApply(MemberList::members)
+                .exceptionally(failure -> List.of())
+                .thenCombine(
+                        health.exceptionally(failure -> false), (members, healthy) -> serving(found, members, healthy));
+    }
+
+    private static Serving serving(Found found, List<Member> members, boolean healthy) {
         Status status = found.status();
         return new Serving(
                 status.cluster(),
                 status.self(),
-                members.orElse(List.of()),
+                members,
                 status.leader(),
                 healthy,
                 status.learner(),
@@ -132,70 +98,42 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
                 found.api().dialect().api());
     }
 
-    /** Implements the table of {@link EtcdClient#probe}. */
-    private static PeerState classify(Side<PeerState> client, Side<ClusterInfo> peer) {
-        String detail = client.detail() + "; " + describe(peer);
-        if (client.result() == PortResult.REJECTED) {
-            return new Rejected(detail);
-        }
-        if (client.result() == PortResult.STALLED) {
-            return new Silent(detail);
-        }
-        if (peer.answer().isPresent()) {
-            return member(client.result(), peer.answer().get(), detail);
-        }
-        if (peer.result() == PortResult.REJECTED) {
-            return new Rejected(detail);
-        }
-        return client.result() == PortResult.REFUSED && peer.result() == PortResult.REFUSED
-                ? new NotServing()
-                : new Silent(detail);
-    }
-
-    private static PeerState member(PortResult ofClient, ClusterInfo info, String detail) {
-        if (info.forming()) {
-            return new Forming(info.cluster(), info.members());
-        }
-        return ofClient == PortResult.MUTE
-                ? new HoldsData(info.cluster(), info.members(), info.clusterVersion())
-                : new Rejected(detail + ". etcd runs there, but its client port cannot be reached from this node");
-    }
-
-    private static String describe(Side<ClusterInfo> peer) {
-        return peer.answer()
-                .map(info -> "its peer port reports cluster version " + info.clusterVersion() + " of cluster "
-                        + info.cluster())
-                .orElse(peer.detail());
-    }
-
-    private static PortResult result(EtcdException failure) {
-        return switch (failure.kind()) {
-            case CONNECTION_REFUSED -> PortResult.REFUSED;
-            case NO_CONNECTION -> PortResult.NO_CONNECTION;
-            case TIMED_OUT -> PortResult.MUTE;
-            default -> PortResult.REJECTED;
-        };
-    }
-
-    private static PortResult laterResult(EtcdException failure) {
-        return switch (failure.kind()) {
-            case CONNECTION_REFUSED, NO_CONNECTION, TIMED_OUT, BROKEN, UNDECIDED -> PortResult.STALLED;
-            default -> PortResult.REJECTED;
-        };
-    }
-
-    private static <T> CompletionStage<Side<T>> side(
-            CompletionStage<T> asked, Function<EtcdException, PortResult> result) {
-        return asked.handle((answer, failure) -> {
-            if (failure == null) {
-                return new Side<>(Optional.of(answer), PortResult.ANSWERED, "");
+    /** Combines a failure of the client port with the result of the peer port, as in the table in ARCHITECTURE.md. */
+    private record ClientFailure(EtcdException why, boolean beganToAnswer) {
+        PeerState with(ClusterInfo info) {
+            String detail = why.detail() + "; its peer port reports cluster version " + info.clusterVersion()
+                    + " of cluster " + info.cluster();
+            if (isDecisive()) {
+                return stalledOrRejected(detail);
             }
-            EtcdException why = EtcdException.of(failure);
-            return new Side<>(Optional.empty(), result.apply(why), String.valueOf(why.getMessage()));
-        });
-    }
+            if (info.forming()) {
+                return new Forming(info.cluster(), info.members());
+            }
+            return why.kind() == Kind.TIMED_OUT
+                    ? new HoldsData(info.cluster(), info.members(), info.clusterVersion())
+                    : new Rejected(detail + ". etcd runs there, but its client port cannot be reached from this node");
+        }
 
-    private static <T> CompletionStage<Optional<T>> optional(CompletionStage<T> asked) {
-        return asked.handle((answer, failure) -> failure == null ? Optional.of(answer) : Optional.empty());
+        PeerState with(EtcdException ofPeerPort) {
+            String detail = why.detail() + "; " + ofPeerPort.detail();
+            if (isDecisive()) {
+                return stalledOrRejected(detail);
+            }
+            if (why.kind() == Kind.CONNECTION_REFUSED && ofPeerPort.kind() == Kind.CONNECTION_REFUSED) {
+                return new NotServing();
+            }
+            return NO_ANSWER.contains(ofPeerPort.kind()) ? new Silent(detail) : new Rejected(detail);
+        }
+
+        /** Whether the peer port makes no difference. */
+        private boolean isDecisive() {
+            return beganToAnswer || !NO_ANSWER.contains(why.kind());
+        }
+
+        private PeerState stalledOrRejected(String detail) {
+            boolean stalled =
+                    NO_ANSWER.contains(why.kind()) || why.kind() == Kind.BROKEN || why.kind() == Kind.UNDECIDED;
+            return beganToAnswer && stalled ? new Silent(detail) : new Rejected(detail);
+        }
     }
 }

@@ -1,7 +1,5 @@
 package io.etcdaws.etcd;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.etcdaws.etcd.EtcdException.Kind;
 import java.util.List;
 import java.util.stream.Stream;
@@ -84,16 +82,13 @@ final class Refusals {
 
     /** The field {@code message} or {@code error}, or else the text. */
     private static String message(HttpReply reply) {
-        if (!reply.body().stripLeading().startsWith("{")) {
-            return reply.excerpt();
-        }
         try {
-            JsonObject body = EtcdJson.object(reply);
-            JsonElement error = body.get("error");
-            JsonObject source = error instanceof JsonObject inner ? inner : body;
-            String message = EtcdJson.text(source, "message");
-            String found = message.isEmpty() ? EtcdJson.text(source, "error") : message;
-            return found.isEmpty() ? reply.excerpt() : found;
+            EtcdJson body = reply.json();
+            return Stream.of(body.object("error"), body)
+                    .flatMap(it -> Stream.of(it.text("message"), it.text("error")))
+                    .filter(text -> !text.isEmpty())
+                    .findFirst()
+                    .orElseGet(reply::excerpt);
         } catch (EtcdException notJson) {
             return reply.excerpt();
         }

@@ -4,7 +4,6 @@ import io.etcdaws.etcd.EtcdException.Kind;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
-import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -22,8 +21,6 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.japi.Pair;
-import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -34,7 +31,7 @@ import org.apache.pekko.util.ByteString;
  * etcd's gRPC call {@code Maintenance/Snapshot}. The JSON gateway offers it, too, but is five times as slow, and spends that time
  * on etcd's processors.
  */
-record SnapshotCall(Connection.Making making, String baseUrl) {
+record SnapshotCall(Connections connections, String baseUrl) {
     private static final String PATH = "/etcdserverpb.Maintenance/Snapshot";
 
     /** A frame with an empty message: not compressed, and no bytes long. */
@@ -43,19 +40,20 @@ record SnapshotCall(Connection.Making making, String baseUrl) {
     private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
     /** Starts the call. The stream must be closed; reading it fails if etcd is silent for a minute. */
-    CompletionStage<InputStream> start(Credentials credentials, Optional<String> token) {
+    CompletionStage<InputStream> start(Optional<String> token) {
         HttpRequest request = HttpRequest.POST(baseUrl + PATH)
                 .addHeader(RawHeader.create("te", "trailers"))
                 .withEntity(HttpEntities.create(ContentTypes.parse("application/grpc"), EMPTY_MESSAGE));
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, ClientTransport.TCP());
         // The connection lasts until its requests have ended, so one that never comes keeps it open.
-        Pair<CompletableFuture<Optional<HttpRequest>>, CompletionStage<Done>> connection = Source.single(authorized)
+        var connection = Source.single(authorized)
                 .concatMat(Source.<HttpRequest>maybe(), Keep.right())
-                .via(connection(credentials))
+                .via(baseUrl.startsWith("https:") ? builder.http2() : builder.http2WithPriorKnowledge())
                 .toMat(Sink.foreach(response::complete), Keep.both())
-                .run(making.system());
+                .run(connections.system());
         connection
                 .second()
                 .whenComplete((done, failure) -> response.completeExceptionally(new EtcdException(
@@ -76,18 +74,12 @@ record SnapshotCall(Connection.Making making, String baseUrl) {
         return "POST " + baseUrl + PATH;
     }
 
-    private Flow<HttpRequest, HttpResponse, ?> connection(Credentials credentials) {
-        URI url = URI.create(baseUrl);
-        OutgoingConnectionBuilder builder = making.to(url, credentials);
-        return "https".equals(url.getScheme()) ? builder.http2() : builder.http2WithPriorKnowledge();
-    }
-
     private InputStream bytes(HttpResponse answer) {
         Source<ByteString, ?> bytes = answer.entity() instanceof HttpEntity.Chunked chunked
                 ? chunked.getChunks().map(this::content)
                 : answer.entity().getDataBytes();
         return bytes.filter(part -> !part.isEmpty())
-                .runWith(StreamConverters.asInputStream(LONGEST_SILENCE), making.system());
+                .runWith(StreamConverters.asInputStream(LONGEST_SILENCE), connections.system());
     }
 
     /** etcd reports an error of the stream after the data. */

@@ -1,5 +1,7 @@
 package io.etcdaws.etcd;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.etcdaws.etcd.EtcdClient.Lock;
 import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdClient.MemberList;
@@ -8,21 +10,18 @@ import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Database;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerUrl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.FormData;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Authorization;
 
@@ -32,6 +31,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     /** Not in a directory, which would remain and prevent the start of 3.6. */
     private static final String LOCK = "/v2/keys/" + EtcdClient.LOCK_KEY.replace('/', '-');
 
+    private static final String NO_LEARNERS = "the v2 API does not support learners";
     private static final int CREATED = 201;
     private static final int PRECONDITION_FAILED = 412;
     private static final int INTERNAL_SERVER_ERROR = 500;
@@ -40,20 +40,14 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     public CompletionStage<Status> status() {
         // The member list shows whether the v2 API is available.
         return succeed(HttpRequest.GET(MEMBERS)).thenCompose(members -> {
-            ClusterId cluster = EtcdJson.read(members, V2Api::clusterOf);
-            return self().thenCombine(
-                            leader(),
-                            (self, leader) -> new Status(
-                                    cluster,
-                                    self,
-                                    leader,
-                                    false,
-                                    0,
-                                    0,
-                                    0,
-                                    Database.UNKNOWN,
-                                    dialect.version().text()));
+            ClusterId cluster = members.read(HttpReply::cluster);
+            return self().thenCombine(leader(), (self, leader) -> statusOf(cluster, self, leader));
         });
+    }
+
+    private Status statusOf(ClusterId cluster, MemberId self, Optional<MemberId> leader) {
+        String version = dialect.version().text();
+        return new Status(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN, version);
     }
 
     private CompletionStage<MemberId> self() {
@@ -61,7 +55,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     private static MemberId idOf(HttpReply reply) {
-        return EtcdJson.read(reply, it -> MemberId.parseHex(EtcdJson.text(EtcdJson.object(it), "id")));
+        return reply.readJson(it -> MemberId.parseHex(it.text("id")));
     }
 
     /** The statistics may name an old leader. */
@@ -72,58 +66,46 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     @Override
     public CompletionStage<MemberList> members(boolean quorumRead) {
-        return succeed(HttpRequest.GET(MEMBERS))
-                .thenCombine(
-                        self(),
-                        (reply, self) -> EtcdJson.read(
-                                reply,
-                                it -> new MemberList(
-                                        clusterOf(it),
-                                        Optional.of(self),
-                                        EtcdJson.members(
-                                                EtcdJson.list(EtcdJson.object(it), "members"),
-                                                "id",
-                                                MemberId::parseHex),
-                                        false)));
+        return succeed(HttpRequest.GET(MEMBERS)).thenCombine(self(), V2Api::listOf);
     }
 
-    private static ClusterId clusterOf(HttpReply reply) {
-        return ClusterId.parseHex(
-                reply.clusterId().orElseThrow(() -> new IllegalArgumentException("no header X-Etcd-Cluster-Id")));
+    private static MemberList listOf(HttpReply reply, MemberId self) {
+        return reply.readJson(answer -> {
+            Stream<Member> members = answer.objects("members").map(it -> it.toMember("id", MemberId::parseHex));
+            return new MemberList(reply.cluster(), Optional.of(self), members.toList(), false);
+        });
     }
 
     @Override
-    public CompletionStage<List<Member>> change(MembershipChange change) {
-        if (change instanceof Add add) {
-            return add(add);
-        }
-        String member = MEMBERS + "/" + change.changedMember().orElseThrow();
-        if (change instanceof Remove) {
-            return send(HttpRequest.DELETE(member)).thenCompose(this::listAfter);
-        }
-        return change instanceof Update update
-                ? send(at(HttpRequest.PUT(member), update.peerUrl())).thenCompose(this::listAfter)
-                : MembersApi.unsupported("the v2 API does not support learners");
-    }
-
-    private CompletionStage<List<Member>> add(Add add) {
+    public CompletionStage<List<Member>> on(Add add) {
         if (add.learner()) {
-            return MembersApi.unsupported("the v2 API does not support learners");
+            return MembersApi.unsupported(NO_LEARNERS);
         }
-        return send(at(HttpRequest.POST(MEMBERS), add.peerUrl())).thenCompose(reply -> {
+        HttpRequest request = new EtcdJson().put(add.peerUrl()).asBodyOf(HttpRequest.POST(MEMBERS));
+        return send(request).thenCompose(reply -> {
             if (reply.status() == INTERNAL_SERVER_ERROR) {
-                throw new EtcdException(
-                        Kind.REFUSED_WITHOUT_REASON,
-                        Refusals.of(reply).getMessage()
-                                + " (the v2 API answers this while a member is down or has not started)");
+                String why = Refusals.of(reply).detail()
+                        + " (the v2 API answers this while a member is down or has not started)";
+                throw new EtcdException(Kind.REFUSED_WITHOUT_REASON, why);
             }
             return listAfter(reply);
         });
     }
 
-    private static HttpRequest at(HttpRequest request, PeerUrl peerUrl) {
-        return request.withEntity(HttpEntities.create(
-                ContentTypes.APPLICATION_JSON, EtcdJson.peerUrls(peerUrl).toString()));
+    @Override
+    public CompletionStage<List<Member>> on(Remove remove) {
+        return send(HttpRequest.DELETE(MEMBERS + "/" + remove.member().id())).thenCompose(this::listAfter);
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Promote promote) {
+        return MembersApi.unsupported(NO_LEARNERS);
+    }
+
+    @Override
+    public CompletionStage<List<Member>> on(Update update) {
+        HttpRequest request = HttpRequest.PUT(MEMBERS + "/" + update.member().id());
+        return send(new EtcdJson().put(update.peerUrl()).asBodyOf(request)).thenCompose(this::listAfter);
     }
 
     private CompletionStage<List<Member>> listAfter(HttpReply reply) {
@@ -143,21 +125,19 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         return send(HttpRequest.PUT(LOCK).withEntity(FormData.create(form).toEntity()))
                 .thenCompose(reply -> {
                     if (reply.status() == PRECONDITION_FAILED) {
-                        return holder().thenApply(LockAttempt.HeldBy::new);
+                        return holder().thenApply(LockAttempt::heldBy);
                     }
                     if (reply.status() != CREATED) {
                         throw Refusals.of(reply);
                     }
-                    String index = EtcdJson.text(EtcdJson.inner(EtcdJson.object(reply), "node"), "modifiedIndex");
-                    return CompletableFuture.completedFuture(new LockAttempt.Taken(new Lock(PeerState.Api.V2, index)));
+                    String index = reply.json().object("node").text("modifiedIndex");
+                    return completedFuture(LockAttempt.takenBy(holder, new Lock(PeerState.Api.V2, index)));
                 });
     }
 
     private CompletionStage<String> holder() {
         return send(HttpRequest.GET(LOCK))
-                .thenApply(reply -> reply.ok()
-                        ? EtcdJson.text(EtcdJson.inner(EtcdJson.object(reply), "node"), "value")
-                        : "another node");
+                .thenApply(reply -> reply.ok() ? reply.json().object("node").text("value") : "another node");
     }
 
     /** Deletes the key only if this process created it. */
@@ -175,11 +155,8 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     private CompletionStage<HttpReply> send(HttpRequest request) {
-        return conversation.send(
-                baseUrl,
-                conversation
-                        .login()
-                        .map(as -> request.addHeader(Authorization.basic(as.username(), as.password())))
-                        .orElse(request));
+        Optional<Authorization> login =
+                conversation.login().map(as -> Authorization.basic(as.username(), as.password()));
+        return conversation.send(baseUrl, login.map(request::addHeader).orElse(request));
     }
 }

@@ -1,7 +1,5 @@
 package io.etcdaws.etcd;
 
-import com.google.gson.JsonObject;
-import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.EtcdVersion;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,21 +16,13 @@ record VersionReply(String text, EtcdVersion parsed, String cluster) {
 
     /** Reads the answer: JSON, or plain text ({@code etcd 2.0.9}) before etcd 2.1. */
     static VersionReply of(HttpReply reply) {
-        String text = reply.body();
-        String cluster = "";
-        if (text.stripLeading().startsWith("{")) {
-            JsonObject answer = EtcdJson.object(reply);
-            text = EtcdJson.text(answer, "etcdserver");
-            cluster = EtcdJson.text(answer, "etcdcluster");
-        }
-        Matcher matcher = FORM.matcher(text);
+        boolean isJson = reply.body().stripLeading().startsWith("{");
+        EtcdJson answer = isJson ? reply.json() : new EtcdJson().put("etcdserver", reply.body());
+        Matcher matcher = FORM.matcher(answer.text("etcdserver"));
         if (!reply.ok() || !matcher.find()) {
-            throw new EtcdException(
-                    Kind.GARBLED,
-                    reply.from() + ": HTTP " + reply.status() + " without an etcd version in '" + reply.excerpt()
-                            + "'. Is this etcd?");
+            throw reply.garbled("without an etcd version in '" + reply.excerpt() + "'. Is this etcd?");
         }
-        return new VersionReply(matcher.group(), EtcdVersion.parse(matcher.group()), cluster);
+        return new VersionReply(matcher.group(), EtcdVersion.parse(matcher.group()), answer.text("etcdcluster"));
     }
 
     boolean atLeast(int major, int minor) {

@@ -7,6 +7,18 @@ import java.util.Set;
 
 /** A change of the membership. */
 public sealed interface MembershipChange {
+    interface Visitor<R> {
+        R on(Add add);
+
+        R on(Remove remove);
+
+        R on(Promote promote);
+
+        R on(Update update);
+    }
+
+    <R> R accept(Visitor<R> visitor);
+
     /** One word for metrics and audit records. */
     String kind();
 
@@ -39,6 +51,11 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.empty();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
         }
 
         @Override
@@ -97,6 +114,11 @@ public sealed interface MembershipChange {
         }
 
         @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+
+        @Override
         public String toString() {
             return "remove " + member;
         }
@@ -128,6 +150,11 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
         }
 
         @Override
@@ -165,6 +192,11 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
         }
 
         @Override

@@ -234,11 +234,11 @@ final class FakeEtcd implements EtcdClient {
             return failedFuture(lockFailure.get());
         }
         if (lockHolder.isPresent()) {
-            return completedFuture(new LockAttempt.HeldBy(lockHolder.get()));
+            return completedFuture(LockAttempt.heldBy(lockHolder.get()));
         }
         lockHolder = Optional.of(holder);
         afterLock.run();
-        return completedFuture(new LockAttempt.Taken(new Lock(Api.V3, "77")));
+        return completedFuture(LockAttempt.takenBy(holder, new Lock(Api.V3, "77")));
     }
 
     @Override

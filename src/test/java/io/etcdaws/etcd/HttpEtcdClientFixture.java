@@ -1,80 +1,47 @@
 package io.etcdaws.etcd;
 
+import static io.etcdaws.etcd.EtcdException.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.PeerState;
+import io.etcdaws.membership.PeerState.Rejected;
+import io.etcdaws.membership.PeerState.Serving;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.AutoClose;
 
 /** A client and the two ports of one etcd, scripted. */
-final class HttpEtcdClientFixture implements AfterEachCallback {
+abstract class HttpEtcdClientFixture {
     static final ActorTestKit KIT = ActorTestKit.create();
-
-    /** The timeout for servers that answer. It is long enough for a slow machine. */
-    static final Duration PATIENT = Duration.ofSeconds(20);
 
     /** The timeout for servers that never answer. */
     static final Duration BRIEF = Duration.ofMillis(1500);
 
+    static final String STATUS = "POST /v3/maintenance/status";
+    static final String LIST = "POST /v3/cluster/member/list";
+
+    @AutoClose
     final ScriptedServer clientPort = ScriptedServer.start();
+
+    @AutoClose
     final ScriptedServer peerPort = ScriptedServer.start();
-    private final Map<EtcdSettings.ApiChoice, HttpEtcdClient> clients = new EnumMap<>(EtcdSettings.ApiChoice.class);
 
-    private static EtcdSettings settings(EtcdSettings.ApiChoice api, Duration changeTimeout) {
-        return new EtcdSettings(
-                "http",
-                "http",
-                2379,
-                2380,
-                api,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                PATIENT,
-                changeTimeout);
-    }
+    final Endpoint endpoint = at(clientPort.port(), peerPort.port());
+    final SettingsBuilder settings = new SettingsBuilder();
+    final HttpEtcdClient client = newClient();
 
-    HttpEtcdClient client() {
-        return client(EtcdSettings.ApiChoice.AUTO);
-    }
-
-    HttpEtcdClient client(EtcdSettings.ApiChoice api) {
-        return clients.computeIfAbsent(
-                api, choice -> HttpEtcdClient.create(KIT.system(), settings(choice, PATIENT), Credentials.none()));
-    }
-
-    HttpEtcdClient impatientClient() {
-        return HttpEtcdClient.create(KIT.system(), settings(EtcdSettings.ApiChoice.AUTO, BRIEF), Credentials.none());
-    }
-
-    HttpEtcdClient clientWithPassword() {
-        return client(Optional.of(new Credentials.Login("root", "secret")), List.of());
-    }
-
-    HttpEtcdClient clientWithTokens(String... tokens) {
-        return client(Optional.empty(), List.of(tokens));
-    }
-
-    private HttpEtcdClient client(Optional<Credentials.Login> login, List<String> tokens) {
-        Credentials credentials = new Credentials(Optional.empty(), true, login, tokens, List.of(), List.of());
-        return HttpEtcdClient.create(KIT.system(), settings(EtcdSettings.ApiChoice.AUTO, PATIENT), credentials);
-    }
-
-    Endpoint endpoint() {
-        return at(clientPort.port(), peerPort.port());
+    /** With the settings as they are now. */
+    final HttpEtcdClient newClient() {
+        return new HttpEtcdClient(KIT.system(), settings.build(), Credentials.none());
     }
 
     static Endpoint at(int clientPort, int peerPort) {
@@ -83,37 +50,27 @@ final class HttpEtcdClientFixture implements AfterEachCallback {
     }
 
     PeerState probe() {
-        return probe(endpoint());
+        return await(client.probe(endpoint, settings.timeout));
     }
 
-    PeerState probe(Endpoint endpoint) {
-        return await(client().probe(endpoint, PATIENT));
+    Serving assertServing() {
+        return assertInstanceOf(Serving.class, probe());
     }
 
-    PeerState probeBriefly() {
-        return probeBriefly(endpoint());
+    static String assertRejected(PeerState seen, String... reasons) {
+        String detail = assertInstanceOf(Rejected.class, seen).detail();
+        List.of(reasons).forEach(reason -> assertTrue(detail.contains(reason), detail));
+        return detail;
     }
 
-    PeerState probeBriefly(Endpoint endpoint) {
-        return await(client().probe(endpoint, BRIEF));
+    static EtcdException assertFails(Kind kind, CompletionStage<?> call) {
+        EtcdException failure = assertThrows(EtcdException.class, () -> await(call));
+        assertEquals(kind, failure.kind(), failure.detail());
+        return failure;
     }
 
-    static <T> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().join();
-    }
-
-    static EtcdException failure(CompletionStage<?> stage) {
-        try {
-            stage.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            return EtcdException.of(e);
-        }
-        throw new AssertionError("it succeeded");
-    }
-
-    @Override
-    public void afterEach(ExtensionContext context) {
-        clientPort.close();
-        peerPort.close();
+    /** The requests to the client port that contain a text. */
+    List<String> asked(String text) {
+        return clientPort.asked().stream().filter(it -> it.contains(text)).toList();
     }
 }

@@ -1,16 +1,15 @@
 package io.etcdaws.etcd;
 
+import static io.etcdaws.etcd.EtcdException.await;
 import static io.etcdaws.etcd.PemFixtures.CA;
 import static io.etcdaws.etcd.PemFixtures.OTHER_CA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Serving;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,14 +20,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HttpEtcdClientTlsTest {
+class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     @TempDir
     Path folder;
 
     @AutoClose
     private ScriptedServer server;
 
-    private final SettingsBuilder settings = new SettingsBuilder();
     private Credentials credentials = Credentials.none();
     private String url;
 
@@ -47,13 +45,13 @@ class HttpEtcdClientTlsTest {
         assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
         assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
         settings.certificate = settings.key = Optional.empty();
-        assertRejected("", url);
+        assertRejected(probe(url));
     }
 
     @Test
     void trustsEveryAuthorityOfItsBundleAndNoOther() throws Exception {
         trust(OTHER_CA);
-        assertRejected("TLS", url);
+        assertRejected(probe(url), "TLS");
         trust(OTHER_CA + CA);
         assertInstanceOf(Serving.class, probe(url));
     }
@@ -62,7 +60,7 @@ class HttpEtcdClientTlsTest {
     void checksTheNameOfTheServerUnlessToldNotTo() throws Exception {
         try (ScriptedServer other = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 2), "3.5.16")) {
             url = "https://127.0.0.2:" + other.port();
-            assertRejected("No subject alternative names matching IP address 127.0.0.2", url);
+            assertRejected(probe(url), "No subject alternative names matching IP address 127.0.0.2");
             settings.insecure = true;
             assertInstanceOf(Serving.class, probe(url));
             trust(OTHER_CA);
@@ -72,24 +70,18 @@ class HttpEtcdClientTlsTest {
 
     @Test
     void aWrongSchemeIsRejectedInBothDirections() throws Exception {
-        assertRejected("", "http://127.0.0.1:" + server.port());
-        try (ScriptedServer plain = Transcripts.serving(ScriptedServer.start(), "3.5.16")) {
-            assertRejected("", "https://127.0.0.1:" + plain.port());
-        }
+        assertRejected(probe("http://127.0.0.1:" + server.port()));
+        Transcripts.serving(clientPort, "3.5.16");
+        assertRejected(probe("https://127.0.0.1:" + clientPort.port()));
     }
 
     private void trust(String ca) throws IOException {
         settings.useTls(folder, ca, PemFixtures.CLIENT_CERTIFICATE, PemFixtures.CLIENT_KEY_SEC1);
     }
 
-    private void assertRejected(String why, String at) throws Exception {
-        Rejected seen = assertInstanceOf(Rejected.class, probe(at));
-        assertTrue(seen.detail().contains(why), seen.detail());
-    }
-
     private PeerState probe(String at) throws Exception {
         credentials = new CredentialFiles(settings.build()).load();
-        EtcdClient client = HttpEtcdClient.create(HttpEtcdClientFixture.KIT.system(), settings.build(), credentials);
-        return EtcdException.await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), settings.timeout));
+        client.use(credentials);
+        return await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), settings.timeout));
     }
 }

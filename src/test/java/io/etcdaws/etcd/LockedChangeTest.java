@@ -482,7 +482,8 @@ class LockedChangeTest {
             return new Promote(learner(4));
         }
         return Objects.requireNonNull(
-                Map.<String, MembershipChange>of("add", ADD_4, "remove", REMOVE_3, "update", MOVE_3).get(kind));
+                Map.<String, MembershipChange>of("add", ADD_4, "remove", REMOVE_3, "update", MOVE_3)
+                        .get(kind));
     }
 
     /** Applies a change while the third member hangs. It already hung when the change was decided. */

@@ -183,8 +183,8 @@ final class EtcdApi {
                 .thenApply(entry -> {
                     Entry.Held by = entry.state().lock().orElseThrow();
                     return by.handle().equals(handle)
-                            ? new LockAttempt.Taken(new Lock(Api.V3, handle))
-                            : new LockAttempt.HeldBy(by.holder());
+                            ? LockAttempt.takenBy(holder, new Lock(Api.V3, handle))
+                            : LockAttempt.heldBy(by.holder());
                 });
     }
 
