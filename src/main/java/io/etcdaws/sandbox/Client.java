@@ -5,17 +5,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A client of etcd that writes all the time, to one node after another if it must. It measures how often it can. */
 final class Client {
-    private static final Duration PAUSE = Duration.ofMillis(40);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(40, TimeUnit.MILLISECONDS);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int SECONDS_KEPT = 180;
 
     /** The key {@code client}, as etcd's JSON API takes it. */
@@ -23,21 +27,12 @@ final class Client {
 
     private final ActorSystem<?> system;
     private final Supplier<List<String>> urls;
-    private final Deque<Second> seconds = new ArrayDeque<>();
+    private final Deque<Write> writes = new ArrayDeque<>();
     private String url = "";
     private long lastSuccess;
 
-    /** What happened within one second; the pause is the longest time without a success, in milliseconds. */
-    private static final class Second {
-        private final long number;
-        private int writes;
-        private int failed;
-        private long pause;
-
-        private Second(long number) {
-            this.number = number;
-        }
-    }
+    /** The pause is the time since the success before it, in milliseconds. */
+    private record Write(long second, boolean succeeded, long pause) {}
 
     /**
      * The last minutes.
@@ -49,11 +44,7 @@ final class Client {
      */
     record Recent(long until, List<Integer> writes, List<Integer> failed, long pause) {}
 
-    /**
-     * Creates a client.
-     *
-     * @param urls the client URLs of the nodes that run
-     */
+    /** Uses the client URLs of the nodes that run. */
     Client(ActorSystem<?> system, Supplier<List<String>> urls) {
         this.system = system;
         this.urls = urls;
@@ -61,20 +52,10 @@ final class Client {
 
     /** Writes until the program exits. */
     void start() {
-        Thread thread = new Thread(this::run, "client");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                note(write());
-                Thread.sleep(PAUSE.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        AFTER_A_PAUSE.execute(() -> {
+            note(write());
+            start();
+        });
     }
 
     /** Stays with a node as long as it answers. */
@@ -84,15 +65,8 @@ final class Client {
             return false;
         }
         url = known.contains(url) ? url : known.get(0);
-        boolean written = Http.get(system)
-                .singleRequest(HttpRequest.POST(url + "/v3/kv/put").withEntity(ContentTypes.APPLICATION_JSON, PUT))
-                .thenCompose(answer -> answer.entity()
-                        .toStrict(PATIENCE.toMillis(), system)
-                        .thenApply(text -> answer.status().isSuccess()))
-                .toCompletableFuture()
-                .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> false)
-                .join();
+        HttpRequest put = HttpRequest.POST(url + "/v3/kv/put").withEntity(ContentTypes.APPLICATION_JSON, PUT);
+        boolean written = Background.send(system, put, TIMEOUT).join().isPresent();
         if (!written) {
             url = known.get((known.indexOf(url) + 1) % known.size());
         }
@@ -101,50 +75,37 @@ final class Client {
 
     private synchronized void note(boolean success) {
         long now = System.currentTimeMillis();
-        Second second = second(now);
-        if (success) {
-            second.pause = Math.max(second.pause, lastSuccess == 0 ? 0 : now - lastSuccess);
-            second.writes++;
-            lastSuccess = now;
-        } else if (lastSuccess > 0) {
-            second.failed++;
+        // Failures only count once there is a cluster.
+        if (success || lastSuccess > 0) {
+            writes.add(new Write(now / 1000, success, pauseAt(now)));
         }
+        lastSuccess = success ? now : lastSuccess;
+        writes.removeIf(write -> write.second() <= now / 1000 - SECONDS_KEPT);
     }
 
-    /** Also fills the seconds in which nothing ended. */
-    private Second second(long now) {
-        long number = now / 1000;
-        if (seconds.isEmpty()) {
-            seconds.add(new Second(number));
-        }
-        while (seconds.getLast().number < number) {
-            seconds.addLast(new Second(seconds.getLast().number + 1));
-            if (seconds.size() > SECONDS_KEPT) {
-                seconds.removeFirst();
-            }
-        }
-        return seconds.getLast();
+    private long pauseAt(long now) {
+        return lastSuccess == 0 ? 0 : now - lastSuccess;
     }
 
     synchronized Recent recent() {
         long now = System.currentTimeMillis();
-        long open = lastSuccess == 0 ? 0 : now - lastSuccess;
-        second(now);
-        return new Recent(
-                seconds.getLast().number,
-                seconds.stream().map(second -> second.writes).toList(),
-                seconds.stream().map(second -> second.failed).toList(),
-                Math.max(
-                        open,
-                        seconds.stream().mapToLong(second -> second.pause).max().orElse(0)));
+        long pause = writes.stream().mapToLong(Write::pause).reduce(pauseAt(now), Math::max);
+        return new Recent(now / 1000, countBySecond(true, now / 1000), countBySecond(false, now / 1000), pause);
+    }
+
+    private List<Integer> countBySecond(boolean succeeded, long until) {
+        Map<Long, Integer> counts = writes.stream()
+                .filter(write -> write.succeeded() == succeeded)
+                .collect(Collectors.toMap(Write::second, write -> 1, Integer::sum));
+        return LongStream.rangeClosed(until - SECONDS_KEPT + 1, until)
+                .mapToObj(second -> counts.getOrDefault(second, 0))
+                .toList();
     }
 
     String summary() {
         Recent now = recent();
-        return String.format(
-                Locale.ROOT,
-                "a client: %d failed writes in the last 3 minutes, longest pause %.1f s",
-                now.failed().stream().mapToInt(Integer::intValue).sum(),
-                now.pause() / 1000.0);
+        int failed = now.failed().stream().reduce(0, Integer::sum);
+        String pause = String.format(Locale.ROOT, "%.1f s", now.pause() / 1000.0);
+        return "a client: " + failed + " failed writes in the last 3 minutes, longest pause " + pause;
     }
 }

@@ -1,65 +1,143 @@
 package io.etcdaws.sandbox;
 
-import java.time.Duration;
+import static io.etcdaws.sandbox.SandboxException.require;
+
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A command of the user or a script. */
-sealed interface Command {
-    /** A command for one node; see {@link Sight#find} for its names. */
-    record OnNode(Deed deed, String node) implements Command {}
+/** A valid command of the user or of a script. */
+record Command(Verb verb, String argument) {
+    static final Command QUIT = new Command(Verb.QUIT, "");
 
-    enum Deed {
-        KILL("kill etcd; it is restarted after 3 s"),
-        HANG("freeze etcd, so that it does not answer"),
-        RESUME("continue a frozen etcd"),
-        WIPE("delete etcd's data and restart it"),
-        CUT("isolate the node from the other nodes"),
-        HEAL("connect an isolated node again"),
-        TERMINATE("terminate the instance through the group; its member leaves first"),
-        LOSE("lose the instance at once, like a broken machine"),
-        BACKUP("save a snapshot of etcd's data"),
-        RESTORE("restore the latest snapshot on the node; the others join"),
-        FILL("fill etcd's database until it refuses writes"),
-        COMPACT("delete the history of all keys, and let etcd write again"),
-        LOG("show the last lines of the node's logs");
+    private static final Map<String, String> ALIASES = Map.of("?", "help", "exit", "quit", "q", "quit");
 
+    private enum Argument {
+        NONE,
+        NODE,
+        N,
+        ARGUMENTS,
+        TEXT,
+        STORY,
+        WAIT
+    }
+
+    enum Verb {
+        KILL(Argument.NODE, "kill etcd; it is restarted after 3 s"),
+        HANG(Argument.NODE, "freeze etcd, so that it does not answer"),
+        RESUME(Argument.NODE, "continue a frozen etcd"),
+        WIPE(Argument.NODE, "delete etcd's data and restart it"),
+        CUT(Argument.NODE, "isolate the node from the other nodes"),
+        HEAL(Argument.NODE, "connect an isolated node again"),
+        TERMINATE(Argument.NODE, "terminate the instance through the group; its member leaves first"),
+        LOSE(Argument.NODE, "lose the instance at once, like a broken machine"),
+        BACKUP(Argument.NODE, "save a snapshot of etcd's data"),
+        RESTORE(Argument.NODE, "restore the latest snapshot on the node; the others join"),
+        FILL(Argument.NODE, "fill etcd's database until it refuses writes"),
+        COMPACT(Argument.NODE, "delete the history of all keys, and let etcd write again"),
+        LOG(Argument.NODE, "show the last lines of the node's logs"),
+        ADD(Argument.NONE, "add one instance"),
+        CAPACITY(Argument.N, "set the group's desired capacity"),
+        REFRESH(Argument.NONE, "replace all instances one by one"),
+        ETCDCTL(Argument.ARGUMENTS, "run etcd's client, such as etcdctl put greeting hello"),
+        STORY(Argument.STORY, "a guided story: "),
+        WAIT(Argument.WAIT, "in scripts: "),
+        SAY(Argument.TEXT, "add a line to the timeline"),
+        SHOW(Argument.NONE, "show the current state"),
+        HELP(Argument.NONE, "show this list"),
+        QUIT(Argument.NONE, "stop and clean up, like Ctrl-C");
+
+        private final Argument argument;
         private final String help;
 
-        Deed(String help) {
+        Verb(Argument argument, String help) {
+            this.argument = argument;
             this.help = help;
         }
 
-        String help() {
-            return help;
+        private Stream<String> helpLines() {
+            return switch (argument) {
+                case NONE -> Stream.of(helpLine("", ""));
+                case NODE, N, ARGUMENTS, TEXT -> Stream.of(helpLine(argument.name(), ""));
+                case STORY -> Stream.of(Story.values()).map(story -> helpLine(story.toString(), story.title()));
+                case WAIT ->
+                    Stream.of(
+                            helpLine("5s", "pause"),
+                            helpLine("converged 60s", "wait until the members match the instances"),
+                            helpLine("voters 3 60s", "the same, with 3 voters"));
+            };
+        }
+
+        private String helpLine(String example, String detail) {
+            return String.format("%-19s %s", this + " " + example, help + detail);
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    record Add() implements Command {}
+    Command {
+        boolean oneWord = argument.matches("\\S+");
+        switch (verb.argument) {
+            case NONE -> require(argument.isEmpty(), verb + " does not accept '" + argument + "'");
+            case NODE -> require(oneWord, verb + " requires a node, such as 2, leader or follower");
+            case N -> {
+                require(oneWord, verb + " requires a number of instances");
+                number(argument);
+            }
+            case STORY -> Story.named(argument);
+            case WAIT -> Wait.parse(argument);
+            case ARGUMENTS, TEXT -> {}
+        }
+    }
 
-    record Capacity(int instances) implements Command {}
+    /** Empty for an empty line or a comment ({@code #}). */
+    static Optional<Command> parse(String line) {
+        String text = line.strip();
+        if (text.isEmpty() || text.startsWith("#")) {
+            return Optional.empty();
+        }
+        String[] parts = text.split("\\s+", 2);
+        String name = parts[0].toLowerCase(Locale.ROOT);
+        Verb verb = Stream.of(Verb.values())
+                .filter(each -> each.toString().equals(ALIASES.getOrDefault(name, name)))
+                .findFirst()
+                .orElseThrow(() -> new SandboxException("unknown command '" + text + "'. Type help for a list"));
+        return Optional.of(new Command(verb, parts.length > 1 ? parts[1] : ""));
+    }
 
-    /** Tell a guided story. */
-    record Tell(Story story) implements Command {}
+    /** An error names the line. A story becomes its commands. */
+    static List<Command> parseScript(List<String> lines) {
+        List<Command> commands = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            try {
+                parse(lines.get(i)).map(Command::expand).ifPresent(commands::addAll);
+            } catch (SandboxException e) {
+                throw new SandboxException("line " + (i + 1) + " of the script: " + e.getMessage());
+            }
+        }
+        return commands;
+    }
 
-    record Refresh() implements Command {}
+    /** The commands of a story, or else this one. */
+    List<Command> expand() {
+        return verb == Verb.STORY ? Story.named(argument).commands() : List.of(this);
+    }
 
-    record Show() implements Command {}
+    static int number(String text) {
+        require(text.matches("\\d"), "'" + text + "' is not a number from 0 to 9");
+        return Integer.parseInt(text);
+    }
 
-    /** etcd's own client, with these arguments. */
-    record Etcdctl(List<String> arguments) implements Command {}
-
-    record Say(String text) implements Command {}
-
-    record Pause(Duration time) implements Command {}
-
-    /**
-     * Wait until the cluster is converged, or fail.
-     *
-     * @param voters the required number; any if 0
-     */
-    record Await(int voters, Duration limit) implements Command {}
-
-    record Help() implements Command {}
-
-    record Quit() implements Command {}
+    static List<String> help(String footer) {
+        String nodes = "NODE is a number, instance id or address, 'leader', 'follower', 'newest' or 'cut'"
+                + " (the isolated one), 'all', or an availability zone.";
+        Stream<String> verbs = Stream.of(Verb.values()).flatMap(Verb::helpLines);
+        return Stream.concat(verbs, Stream.of(nodes, footer)).toList();
+    }
 }

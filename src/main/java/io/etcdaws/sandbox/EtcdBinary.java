@@ -1,5 +1,7 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.SandboxException.require;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,44 +30,36 @@ record EtcdBinary(Path path, String version) {
      * @param given the program or its directory
      * @param searchPath the variable PATH
      */
-    static EtcdBinary find(Optional<Path> given, String searchPath) throws Misuse {
-        Stream<Path> places = given.isPresent()
-                ? Stream.of(
-                        given.get(),
-                        given.get().resolve("etcd"),
-                        given.get().resolve("bin").resolve("etcd"))
-                : Stream.of(searchPath.split(File.pathSeparator, -1)).map(directory -> Path.of(directory, "etcd"));
+    static EtcdBinary find(Optional<Path> given, String searchPath) {
+        Stream<Path> places = given.map(path -> Stream.of(path, path.resolve("etcd"), path.resolve("bin/etcd")))
+                .orElseGet(() ->
+                        Stream.of(searchPath.split(File.pathSeparator, -1)).map(it -> Path.of(it, "etcd")));
+        String missing = given.map(path -> "there is no etcd at " + path).orElse("found no etcd on the PATH");
         Path found = places.filter(path -> Files.isRegularFile(path) && Files.isExecutable(path))
                 .findFirst()
-                .orElseThrow(() ->
-                        new Misuse(given.map(path -> "there is no etcd at " + path)
-                                        .orElse("found no etcd on the PATH") + ". " + HOW_TO_GET_IT));
+                .orElseThrow(() -> new SandboxException(missing + ". " + HOW_TO_GET_IT));
         return new EtcdBinary(found.toAbsolutePath(), version(found));
     }
 
-    private static String version(Path etcd) throws Misuse {
-        String said = firstWords(etcd);
-        Matcher version = VERSION.matcher(said);
-        if (!version.find()) {
-            throw new Misuse(etcd + " does not report an etcd version, but '"
-                    + said.lines().findFirst().orElse("") + "'. " + HOW_TO_GET_IT);
-        }
+    private static String version(Path etcd) {
+        String output = askForVersion(etcd);
+        String first = output.lines().findFirst().orElse("");
+        Matcher version = VERSION.matcher(output);
+        require(version.find(), etcd + " does not report an etcd version, but '" + first + "'. " + HOW_TO_GET_IT);
         int major = Integer.parseInt(version.group(2));
-        int minor = Integer.parseInt(version.group(3));
-        if (major < 3 || (major == 3 && minor < 4)) {
-            throw new Misuse(etcd + " is " + version.group(1) + ", which is too old for the sandbox. " + HOW_TO_GET_IT);
-        }
+        boolean recent = major > 3 || (major == 3 && Integer.parseInt(version.group(3)) >= 4);
+        require(recent, etcd + " is " + version.group(1) + ", which is too old for the sandbox. " + HOW_TO_GET_IT);
         return version.group(1);
     }
 
-    private static String firstWords(Path etcd) throws Misuse {
+    private static String askForVersion(Path etcd) {
         try {
             Process process = new ProcessBuilder(etcd.toString(), "--version")
                     .redirectErrorStream(true)
                     .start();
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new Misuse(etcd + " cannot be started: " + e.getMessage() + ". " + HOW_TO_GET_IT);
+            throw new SandboxException(etcd + " cannot be started: " + e.getMessage() + ". " + HOW_TO_GET_IT);
         }
     }
 }

@@ -11,11 +11,7 @@ final class Link {
     private final Supplier<CompletionStage<Optional<String>>> search;
     private @Nullable CompletionStage<Optional<String>> from;
 
-    /**
-     * Creates a link.
-     *
-     * @param search finds the node that opened it; empty for others
-     */
+    /** The search finds the node that opened the connection, if a node did. It runs at most once. */
     Link(String to, Supplier<CompletionStage<Optional<String>>> search) {
         this.to = to;
         this.search = search;

@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A simulated machine: a directory as its disk, with etcd-aws and etcd as its services. */
 final class Machine {
@@ -19,8 +20,8 @@ final class Machine {
     static final int CLIENT_PORT = 2379;
     static final int PEER_PORT = 2380;
 
-    /** The offset of etcd's real port behind its {@link Front}. */
-    static final int BEHIND = 10000;
+    /** The offset of etcd's real port behind its {@link PortProxy}. */
+    static final int ETCD_OFFSET = 10000;
 
     /** Small, so that it is soon full. */
     static final long QUOTA_BYTES = 16L * 1024 * 1024;
@@ -38,7 +39,14 @@ final class Machine {
      * @param apis the URL of the AWS APIs
      * @param snapshots the directory that stands for a bucket
      */
-    record Host(EtcdBinary etcd, List<String> java, String apis, Path snapshots, Front.Street street) {}
+    record Host(
+            EtcdBinary etcd,
+            List<String> java,
+            String apis,
+            Path snapshots,
+            ActorSystem<?> system,
+            Network network,
+            SocketOwners owners) {}
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
@@ -47,9 +55,9 @@ final class Machine {
     private final Path directory;
     private final String metadata;
     private final NodeServices services;
-    private final List<Front> fronts;
+    private final List<PortProxy> proxies;
     private boolean hangs;
-    private @Nullable Errand errand;
+    private Optional<Process> operatorCommand = Optional.empty();
 
     /**
      * Creates a machine whose services start at the next {@link #supervise}.
@@ -61,26 +69,20 @@ final class Machine {
         this.instance = instance;
         this.directory = Files.createDirectories(directory);
         this.metadata = metadata;
-        NodeServices.Setup setup = new NodeServices.Setup(
-                directory,
-                environment(),
-                List.of(),
-                command(),
-                List.of(host.etcd().path().toString()));
+        List<String> etcd = List.of(host.etcd().path().toString());
+        NodeServices.Setup setup = new NodeServices.Setup(directory, environment(), List.of(), command(), etcd);
         this.services = NodeServices.of(() -> setup, RESTART_PAUSE);
         services.boot();
-        this.fronts = Stream.of(CLIENT_PORT, PEER_PORT)
-                .map(port -> new Front(host.street(), instance.id(), instance.address(), port, port + BEHIND))
-                .toList();
+        this.proxies = List.of(new PortProxy(host, instance, CLIENT_PORT), new PortProxy(host, instance, PEER_PORT));
     }
 
-    CloudInstance instance() {
-        return instance;
+    String id() {
+        return instance.id();
     }
 
     /** The direct URL of etcd. */
     String etcdUrl() {
-        return url(CLIENT_PORT + BEHIND);
+        return url(CLIENT_PORT + ETCD_OFFSET);
     }
 
     /** The URL for clients. The network between the nodes also concerns them. */
@@ -100,7 +102,7 @@ final class Machine {
         if (hangs) {
             return EtcdState.HANGS;
         }
-        return fronts.stream().allMatch(Front::isOpen) ? EtcdState.RUNS : EtcdState.DOWN;
+        return proxies.stream().allMatch(PortProxy::isOpen) ? EtcdState.RUNS : EtcdState.DOWN;
     }
 
     int programStarts() {
@@ -108,38 +110,39 @@ final class Machine {
     }
 
     List<Long> pids() {
-        return Stream.of(services.pids(), errand == null ? List.<Long>of() : errand.pids())
-                .flatMap(List::stream)
-                .toList();
+        List<Long> others = operatorCommand.map(ProcessTree::pids).orElse(List.of());
+        return Stream.concat(services.pids().stream(), others.stream()).toList();
     }
 
     /** Starts the services that are due, and opens etcd's ports while it runs. */
     void supervise() {
         services.supervise();
         boolean runs = services.etcd().runs();
-        fronts.forEach(front -> front.follow(runs));
+        proxies.forEach(proxy -> proxy.follow(runs));
     }
 
-    /** An operator runs this program on the machine. */
-    void run(List<String> arguments, Consumer<String> told) {
-        start(Stream.concat(command().stream(), arguments.stream()).toList(), told);
+    void runProgram(String arguments, Consumer<String> output) {
+        run(withArguments(command(), arguments), output);
     }
 
-    /** An operator runs etcd's client on the machine. */
-    void runEtcdctl(List<String> arguments, Consumer<String> told) {
-        start(Stream.concat(Stream.of(tool("etcdctl")), arguments.stream()).toList(), told);
+    void runEtcdctl(String arguments, Consumer<String> output) {
+        run(withArguments(List.of(tool("etcdctl")), arguments), output);
     }
 
-    /** An operator runs a shell script on the machine, which knows etcd's tools. */
-    void runShell(String script, Consumer<String> told) {
-        start(List.of("sh", "-c", script), told);
+    private static List<String> withArguments(List<String> program, String arguments) {
+        Stream<String> words = Stream.of(arguments.split("\\s+", -1)).filter(word -> !word.isEmpty());
+        return Stream.concat(program.stream(), words).toList();
     }
 
-    private void start(List<String> command, Consumer<String> told) {
+    /** Starts a command of the operator, with etcd's tools on its path. */
+    void run(List<String> command, Consumer<String> output) {
         Map<String, String> environment = environment();
         environment.put("PATH", tool("") + ":/usr/bin:/bin");
         environment.put("ETCDCTL_ENDPOINTS", etcdUrl());
-        errand = Errand.start(directory, environment, command, told);
+        ProcessBuilder builder = ProcessTree.command(directory, environment, command);
+        Process process = ProcessTree.start(builder.redirectErrorStream(true));
+        Background.readLines(process.getInputStream(), output);
+        operatorCommand = Optional.of(process);
     }
 
     /** etcd's tools are beside it. */
@@ -147,15 +150,15 @@ final class Machine {
         return host.etcd().path().resolveSibling(name).toString();
     }
 
-    /** Whether such a run goes on. */
+    /** Whether the operator's last command still runs. */
     boolean isBusy() {
-        return errand != null && errand.runs();
+        return operatorCommand.filter(Process::isAlive).isPresent();
     }
 
     void killEtcd() {
         services.etcd().kill();
         hangs = false;
-        fronts.forEach(front -> front.follow(false));
+        proxies.forEach(proxy -> proxy.follow(false));
     }
 
     /** Freezes etcd. */
@@ -172,14 +175,12 @@ final class Machine {
     /** Deletes etcd's data and restarts the machine. */
     void wipe() {
         powerOff();
-        Home.delete(data());
+        WorkDirectory.delete(data());
         services.boot();
     }
 
     void powerOff() {
-        if (errand != null) {
-            errand.kill();
-        }
+        operatorCommand.ifPresent(ProcessTree::kill);
         services.powerOff();
         killEtcd();
     }
@@ -230,7 +231,7 @@ final class Machine {
         environment.put("ETCD_DATA_DIR", data().toString());
         environment.put("ETCD_LISTEN_CLIENT_URLS", etcdUrl());
         environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl());
-        environment.put("ETCD_LISTEN_PEER_URLS", url(PEER_PORT + BEHIND));
+        environment.put("ETCD_LISTEN_PEER_URLS", url(PEER_PORT + ETCD_OFFSET));
         environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", url(PEER_PORT));
         environment.put("ETCD_QUOTA_BACKEND_BYTES", Long.toString(QUOTA_BYTES));
         environment.put("ETCD_AUTO_COMPACTION_MODE", "revision");

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 
 /** The running machines. Thread-safe. */
 final class Machines {
-    private final Home home;
+    private final WorkDirectory work;
     private final EmulatedAws aws;
     private final Map<String, Machine> machines = new TreeMap<>();
     private boolean closed;
 
-    Machines(Home home, EmulatedAws aws) {
-        this.home = home;
+    Machines(WorkDirectory work, EmulatedAws aws) {
+        this.work = work;
         this.aws = aws;
     }
 
@@ -28,9 +28,7 @@ final class Machines {
     }
 
     synchronized Map<String, List<Long>> pids() {
-        return machines.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, node -> node.getValue().pids()));
+        return machines.values().stream().collect(Collectors.toMap(Machine::id, Machine::pids));
     }
 
     /** Where clients find etcd. */
@@ -54,9 +52,7 @@ final class Machines {
         }
         instances.forEach(instance -> follow(instance, host));
         machines.values().forEach(Machine::supervise);
-        home.tell(machines.values().stream()
-                .flatMap(machine -> machine.pids().stream())
-                .toList());
+        work.killOnExit(pids().values().stream().flatMap(List::stream));
     }
 
     private void follow(CloudInstance instance, Machine.Host host) {
@@ -73,7 +69,7 @@ final class Machines {
     private Machine switchOn(CloudInstance instance, Machine.Host host) {
         try {
             String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
-            return new Machine(host, instance, home.directory().resolve("node-" + instance.number()), metadata);
+            return new Machine(host, instance, work.directory().resolve("node-" + instance.number()), metadata);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

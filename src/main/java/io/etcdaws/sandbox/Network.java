@@ -14,8 +14,7 @@ final class Network {
     private final Set<String> cut = new TreeSet<>();
     private CompletableFuture<Void> change = new CompletableFuture<>();
 
-    /** Isolates a node. */
-    void cutOff(String node) {
+    void isolate(String node) {
         changed(() -> cut.add(node));
     }
 
@@ -33,12 +32,12 @@ final class Network {
         over.complete(null);
     }
 
-    synchronized boolean isCutOff(String node) {
+    synchronized boolean isIsolated(String node) {
         return cut.contains(node);
     }
 
     /** Completes when the link may carry data. */
-    CompletionStage<Void> passage(Link link) {
+    CompletionStage<Void> whenOpen(Link link) {
         CompletableFuture<Void> next;
         synchronized (this) {
             if (cut.isEmpty()) {
@@ -49,7 +48,7 @@ final class Network {
         return link.from()
                 .thenCompose(from -> isOpen(from, link.to())
                         ? CompletableFuture.completedFuture(null)
-                        : next.thenCompose(changed -> passage(link)));
+                        : next.thenCompose(changed -> whenOpen(link)));
     }
 
     private synchronized boolean isOpen(Optional<String> from, String to) {

@@ -41,8 +41,12 @@ public final class ProcessTree {
         }
         Stream<String> kill =
                 Stream.concat(Stream.of("kill", "-" + signal), pids.stream().map(String::valueOf));
+        awaitEnd(start(new ProcessBuilder(kill.toList())));
+    }
+
+    static Process start(ProcessBuilder command) {
         try {
-            awaitEnd(new ProcessBuilder(kill.toList()).start());
+            return command.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -7,24 +7,24 @@ import java.util.List;
 
 /** Sends the same messages to the terminal and the web page. Thread-safe. */
 record Reporter(Terminal terminal, Journal journal) {
-    void tell(Instant at, News news) {
-        terminal.tell(at, news.text());
-        journal.add(at, news.topic(), news.text(), news.rule(), news.evidence());
+    void tell(Topic topic, String text) {
+        tell(topic, text, "", List.of());
     }
 
-    void tell(Instant at, Topic topic, String text) {
-        tell(at, News.of(topic, text));
+    void tell(Topic topic, String text, String rule, List<String> evidence) {
+        terminal.tell(text);
+        journal.add(Instant.now(), topic, text, rule, evidence);
     }
 
     /** Repeats a command that is carried out. */
-    void echo(Instant at, String command) {
-        terminal.tell(at, "> " + command);
-        journal.add(at, Topic.COMMAND, command);
+    void echo(String command) {
+        terminal.tell("> " + command);
+        journal.add(Instant.now(), Topic.COMMAND, command);
     }
 
-    void explain(Instant at, String text) {
-        terminal.tell(at, "== " + text);
-        journal.add(at, Topic.STORY, text);
+    void explain(String text) {
+        terminal.tell("== " + text);
+        journal.add(Instant.now(), Topic.STORY, text);
     }
 
     /** Shows the answer to a command. */

@@ -1,14 +1,17 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.Commands.Failed;
+import static io.etcdaws.sandbox.SandboxException.require;
+
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.view.Event.Topic;
 import io.etcdaws.view.Journal;
+import io.etcdaws.view.View;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URISyntaxException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,13 +20,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Runs the sandbox and cleans up after it. */
 public final class Sandbox {
-    private static final String GROUP = "sandbox";
+    static final String GROUP = "sandbox";
     private static final String LOCALHOST = "127.0.0.1";
 
     private static final long TURN_MILLIS = 300;
@@ -45,194 +49,148 @@ public final class Sandbox {
         FAILED
     }
 
-    private final InstantSource clock = InstantSource.system();
     private final Terminal terminal;
     private final Reporter reporter;
-    private final Commands commands;
+    private final CommandQueue commands;
     private final Cloud cloud;
     private final LoopbackNetwork addresses;
-    private final Home home;
+    private final WorkDirectory work;
     private final Machines machines;
     private final Machine.Host host;
     private final Watcher watcher;
-    private final String greeting;
     private final Operator operator;
     private final Client client;
     private final String page;
     private final ActorSystem<Void> system;
-    private final SandboxTimeline timeline = new SandboxTimeline(Sight.nothing(GROUP));
-    private final SightView view = new SightView(Sight.nothing(GROUP));
-    private volatile Sight sight = Sight.nothing(GROUP);
+    private final SandboxTimeline timeline;
+    private final SandboxView view = new SandboxView();
+    private volatile SandboxState state = SandboxState.EMPTY;
 
-    private Sandbox(Prepared prepared, int nodes, PrintStream out) throws IOException {
-        this.addresses = prepared.addresses();
-        this.terminal = Terminal.of(out, prepared.script().isEmpty());
+    /** Checks the options before it starts anything. */
+    private Sandbox(SandboxOptions options, PrintStream out) throws IOException {
+        Optional<List<Command>> script = options.script().map(Sandbox::readScript);
+        EtcdBinary etcd = EtcdBinary.find(options.etcd(), System.getenv().getOrDefault("PATH", ""));
+        List<String> java = javaCommand();
+        this.addresses = LoopbackNetwork.take();
+
+        this.terminal = Terminal.of(out, script.isEmpty());
         this.reporter = new Reporter(terminal, new Journal());
-        Keyboard keyboard = new Keyboard(reporter);
-        this.commands = prepared.script().<Commands>map(Script::new).orElse(keyboard);
+        this.timeline = new SandboxTimeline(reporter, state);
+        this.commands = new CommandQueue(reporter, script);
         this.system = ActorSystem.create(Behaviors.empty(), "sandbox");
-        this.cloud = new Cloud(GROUP, addresses.prefix(), nodes, clock);
+        this.cloud = new Cloud(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
         EmulatedAws aws = EmulatedAws.of(system, cloud);
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
-        this.home = Home.make(terminal.restoration());
-        this.machines = new Machines(home, aws);
+        this.work = WorkDirectory.make(terminal.restoration());
+        this.machines = new Machines(work, aws);
         Network network = new Network();
-        this.host = new Machine.Host(
-                prepared.etcd(),
-                prepared.java(),
-                apis,
-                home.directory().resolve("snapshots"),
-                new Front.Street(system, network, new SocketOwners(machines::pids, System::nanoTime)));
+        SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
+        this.host = new Machine.Host(etcd, java, apis, work.directory().resolve("snapshots"), system, network, owners);
         this.watcher = new Watcher(system, cloud, network);
-        this.greeting = "an emulated AWS at " + apis + ", etcd "
-                + prepared.etcd().version() + ", the group " + GROUP + " of " + nodes + ", logs in " + home.directory();
+        String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
+                + options.nodes() + ", logs in " + work.directory();
         this.operator = new Operator(cloud, machines, network, reporter, greeting);
         this.client = new Client(system, machines::clientUrls);
-        this.page = Web.serve(
-                system,
-                LOCALHOST,
-                new Web.Desk(
-                        after -> view.view(reporter.journal().after(after)),
-                        cloud::desired,
-                        client,
-                        prepared.script().isPresent() ? this::refuse : keyboard::type));
-        if (prepared.script().isEmpty()) {
-            keyboard.listen(System.in);
+        LongFunction<View> views = after -> view.view(reporter.journal().after(after));
+        this.page = new WebServer(system, views, cloud::desired, client, commands::type).serve(LOCALHOST);
+        if (script.isEmpty()) {
+            commands.listen(System.in);
         }
     }
 
-    private void refuse(String command) {
-        reporter.refuse("a script is running, so this is not possible: " + command);
-    }
-
-    private record Prepared(
-            EtcdBinary etcd, List<String> java, Optional<List<Command>> script, LoopbackNetwork addresses) {
-        static Prepared from(SandboxOptions options) throws Misuse {
-            Optional<List<Command>> script = options.script().isPresent()
-                    ? Optional.of(read(options.script().get()))
-                    : Optional.empty();
-            String searchPath = Optional.ofNullable(System.getenv("PATH")).orElse("");
-            return new Prepared(
-                    EtcdBinary.find(options.etcd(), searchPath), javaCommand(), script, LoopbackNetwork.take());
-        }
-
-        private static List<Command> read(Path script) throws Misuse {
-            try {
-                return CommandParser.script(Files.readAllLines(script));
-            } catch (NoSuchFileException e) {
-                throw new Misuse("there is no script " + script);
-            } catch (CharacterCodingException e) {
-                throw new Misuse("the script " + script + " is not UTF-8 text");
-            } catch (IOException e) {
-                throw new Misuse("cannot read the script " + script + ": " + e.getMessage());
-            }
+    private static List<Command> readScript(Path script) {
+        try {
+            return Command.parseScript(Files.readAllLines(script));
+        } catch (NoSuchFileException e) {
+            throw new SandboxException("there is no script " + script);
+        } catch (CharacterCodingException e) {
+            throw new SandboxException("the script " + script + " is not UTF-8 text");
+        } catch (IOException e) {
+            throw new SandboxException("cannot read the script " + script + ": " + e.getMessage());
         }
     }
 
     public static End run(SandboxOptions options, PrintStream out, PrintStream errors) throws Exception {
-        Prepared prepared;
         try {
-            prepared = Prepared.from(options);
-        } catch (Misuse e) {
+            return new Sandbox(options, out).run();
+        } catch (SandboxException e) {
             errors.println("etcd-aws sandbox: " + e.getMessage());
             return End.MISUSE;
         }
-        Sandbox sandbox = new Sandbox(prepared, options.nodes(), out);
-        Thread hook = new Thread(sandbox::cleanUp, "clean-up");
-        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    private End run() throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "clean-up"));
         try {
-            sandbox.welcome();
-            sandbox.goRound();
+            welcome();
+            loop();
             return End.DONE;
-        } catch (Failed e) {
-            sandbox.terminal.tell(sandbox.clock.instant(), String.valueOf(e.getMessage()));
-            if (!sandbox.terminal.isLive()) {
-                sandbox.terminal.print(Screen.state(sandbox.sight));
+        } catch (SandboxException e) {
+            terminal.tell(String.valueOf(e.getMessage()));
+            if (!terminal.isLive()) {
+                terminal.print(Screen.state(state));
             }
             return End.FAILED;
         } finally {
-            sandbox.cleanUp();
+            cleanUp();
         }
     }
 
     private void welcome() {
-        reporter.tell(clock.instant(), Topic.GROUP, greeting);
-        terminal.tell(clock.instant(), "see it in a browser: " + page);
+        reporter.tell(Topic.GROUP, operator.greeting());
+        terminal.tell("see it in a browser: " + page);
         if (terminal.isLive()) {
-            Web.open(page);
+            WebServer.open(page);
         }
         client.start();
     }
 
-    private void goRound() throws Failed {
-        while (true) {
-            Instant now = clock.instant();
+    private void loop() throws InterruptedException {
+        while (!terminal.isGone()) {
             cloud.advance();
             machines.follow(cloud.instances(), host);
-            sight = watcher.look(machines.all());
-            view.follow(sight, now);
-            Optional<Command> command = tellAndTake(now);
-            if (terminal.isGone()
-                    || command.filter(Command.Quit.class::isInstance).isPresent()) {
+            state = watcher.read(machines.all());
+            view.follow(state);
+            timeline.follow(state);
+            Optional<Command> command = carryOutNext();
+            if (command.equals(Optional.of(Command.QUIT))) {
                 return;
             }
-            if (command.isPresent()) {
-                carryOut(command.get(), now);
+            terminal.draw(state);
+            if (terminal.isQuiet()) {
+                terminal.tell(client.summary());
             }
-            terminal.draw(sight);
-            if (terminal.isQuiet(now)) {
-                terminal.tell(now, client.summary());
-            }
-            try {
-                // People want to see at once what a command does.
-                Thread.sleep(command.isPresent() ? 0 : TURN_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+            // People want to see at once what a command does.
+            Thread.sleep(command.isPresent() ? 0 : TURN_MILLIS);
         }
     }
 
-    private void carryOut(Command command, Instant now) throws Failed {
+    private Optional<Command> carryOutNext() {
         try {
-            operator.carryOut(command, sight, now);
+            Optional<Command> command = commands.next(state, Instant.now(), machines.areBusy());
+            command.ifPresent(it -> operator.carryOut(it, state));
+            return command;
         } catch (Refusal e) {
             commands.failed("AWS refuses: " + e.getMessage());
-        } catch (Misuse e) {
+        } catch (SandboxException e) {
             commands.failed(String.valueOf(e.getMessage()));
         }
-    }
-
-    private Optional<Command> tellAndTake(Instant now) throws Failed {
-        timeline.follow(sight).forEach(news -> reporter.tell(now, news));
-        // A script goes on when its last command has ended.
-        boolean waits = commands.isScript() && machines.areBusy();
-        return waits ? Optional.empty() : commands.next(sight, now);
+        return Optional.empty();
     }
 
     /** May be called twice. */
     private synchronized void cleanUp() {
         machines.close();
-        terminal.leave(sight);
-        home.delete();
+        terminal.leave(state);
+        work.delete();
         addresses.release();
         system.terminate();
     }
 
-    private static List<String> javaCommand() throws Misuse {
-        Path jar;
-        try {
-            jar = Path.of(Sandbox.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException(e);
-        }
-        if (!Files.isRegularFile(jar)) {
-            throw new Misuse("the sandbox requires the packaged jar: java -jar etcd-aws.jar sandbox");
-        }
+    private static List<String> javaCommand() {
+        URL location = Sandbox.class.getProtectionDomain().getCodeSource().getLocation();
+        Path jar = Path.of(URI.create(location.toString()));
+        require(Files.isRegularFile(jar), "the sandbox requires the packaged jar: java -jar etcd-aws.jar sandbox");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return Stream.of(List.of(java), SMALL, archive(), List.of("-jar", jar.toString()))
                 .flatMap(List::stream)

@@ -1,21 +1,24 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeSight.PastRound;
+import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.view.Event.Topic;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Finds out what has happened between two states. */
+/** Reports what has happened between two states. */
 final class SandboxTimeline {
-    private Sight before;
+    private final Reporter reporter;
+    private SandboxState before;
     private Quorum quorum = Quorum.NOT_YET;
-    private final Map<String, PastRound> lastRounds = new HashMap<>();
+    private final Map<String, Round> lastRounds = new HashMap<>();
+
+    /** The number of the last known round, by node and start of its etcd-aws. */
+    private final Map<String, Long> known = new HashMap<>();
 
     private enum Quorum {
         NOT_YET,
@@ -24,60 +27,51 @@ final class SandboxTimeline {
         LOST_FOR_GOOD
     }
 
-    SandboxTimeline(Sight before) {
+    SandboxTimeline(Reporter reporter, SandboxState before) {
+        this.reporter = reporter;
         this.before = before;
     }
 
-    List<News> follow(Sight now) {
-        List<News> news = new ArrayList<>();
+    void follow(SandboxState now) {
         if (now.desired() != before.desired()) {
-            news.add(News.of(Topic.GROUP, "the group's desired capacity is " + count(now.desired(), "instance")));
+            reporter.tell(Topic.GROUP, "the group's desired capacity is " + count(now.desired(), "instance"));
         }
-        now.nodes().forEach(node -> tell(node, sameOf(before, node), news));
+        now.nodes().forEach(this::tellNode);
         before.nodes().stream()
-                .filter(node -> sameOf(now, node).isEmpty())
-                .forEach(node -> news.add(News.of(Topic.GROUP, node.name() + " is terminated")));
-        tellMembers(now, news);
-        tellQuorum(now, news);
+                .filter(node -> now.find(node.instance().id()).isEmpty())
+                .forEach(node -> reporter.tell(Topic.GROUP, node.name() + " is terminated"));
+        // If no node answered, that does not mean that the members changed.
+        if (!now.members().isEmpty()) {
+            tellMembers(now);
+            tellQuorum(now);
+        }
         if (before.refreshing() && !now.refreshing()) {
-            news.add(News.of(Topic.GROUP, "the instance refresh has finished"));
+            reporter.tell(Topic.GROUP, "the instance refresh has finished");
         }
         if (now.converged() && !before.converged()) {
-            news.add(News.of(
-                    Topic.ETCD,
-                    now.voters() == 1
-                            ? "healthy: the only instance has a voter"
-                            : "healthy: all " + now.voters() + " instances have a voter"));
+            String who = now.voters() == 1 ? "the only instance has" : "all " + now.voters() + " instances have";
+            reporter.tell(Topic.ETCD, "healthy: " + who + " a voter");
         }
         before = now;
-        return news;
     }
 
-    private static Optional<NodeSight> sameOf(Sight sight, NodeSight node) {
-        return sight.nodes().stream()
-                .filter(other -> other.instance().number() == node.instance().number())
-                .findFirst();
-    }
-
-    private void tell(NodeSight node, Optional<NodeSight> earlier, List<News> news) {
-        String lifecycle = node.instance().lifecycle();
+    private void tellNode(NodeState node) {
+        CloudInstance instance = node.instance();
+        Optional<NodeState> earlier = before.find(instance.id()).stream().findFirst();
         if (earlier.isEmpty()) {
-            news.add(News.of(
-                    Topic.GROUP,
-                    node.name() + " launched: " + node.instance().id() + " at "
-                            + node.instance().address() + " in "
-                            + node.instance().zone()));
-        } else if (!earlier.get().instance().lifecycle().equals(lifecycle)) {
-            news.add(News.of(Topic.GROUP, node.name() + " is " + lifecycle));
+            String where = " at " + instance.address() + " in " + instance.zone();
+            reporter.tell(Topic.GROUP, node.name() + " launched: " + instance.id() + where);
+        } else if (!earlier.get().instance().lifecycle().equals(instance.lifecycle())) {
+            reporter.tell(Topic.GROUP, node.name() + " is " + instance.lifecycle());
         }
-        tellRounds(node, news);
-        EtcdState was = earlier.flatMap(NodeSight::machine).orElse(EtcdState.DOWN);
-        node.machine()
+        node.status().rounds().forEach(round -> tellRound(node, round));
+        EtcdState was = earlier.flatMap(NodeState::etcd).orElse(EtcdState.DOWN);
+        node.etcd()
                 .filter(is -> is != was)
-                .ifPresent(is -> news.add(News.of(Topic.ETCD, node.name() + ": etcd " + words(was, is))));
+                .ifPresent(is -> reporter.tell(Topic.ETCD, node.name() + ": etcd " + describe(was, is)));
     }
 
-    private static String words(EtcdState was, EtcdState is) {
+    private static String describe(EtcdState was, EtcdState is) {
         return switch (is) {
             case DOWN -> "stopped";
             case HANGS -> "hangs";
@@ -86,70 +80,55 @@ final class SandboxTimeline {
     }
 
     /** Only decisions that differ from the previous round. */
-    private void tellRounds(NodeSight node, List<News> news) {
-        for (PastRound round : node.rounds()) {
-            PastRound last = lastRounds.get(node.instance().id());
-            boolean known = last != null && last.start() == round.start() && last.number() >= round.number();
-            if (!known) {
-                if (last == null || !last.decidesLike(round)) {
-                    news.add(decision(node, round));
-                }
-                lastRounds.put(node.instance().id(), round);
-            }
+    private void tellRound(NodeState node, Round round) {
+        String start = node.name() + ", start " + node.starts();
+        if (round.number() <= known.getOrDefault(start, 0L)) {
+            return;
+        }
+        known.put(start, round.number());
+        Round last = lastRounds.put(node.name(), round);
+        if (last == null || !last.decidesLike(round)) {
+            String rule = round.rule().isEmpty() ? "" : " (" + round.rule() + ")";
+            String text = node.name() + " decided: " + round.what() + rule;
+            reporter.tell(Topic.DECISION, text, round.rule(), node.status().evidence(round));
         }
     }
 
-    private static News decision(NodeSight node, PastRound round) {
-        return new News(
-                Topic.DECISION,
-                node.name() + " decided: " + round.what() + (round.rule().isEmpty() ? "" : " (" + round.rule() + ")"),
-                round.rule(),
-                Stream.concat(Stream.of(round.why()).filter(why -> !why.isEmpty()), round.evidence().stream())
-                        .toList());
-    }
-
-    private void tellMembers(Sight now, List<News> news) {
-        Map<String, MemberSight> had = byId(before);
-        Map<String, MemberSight> has = byId(now);
-        if (has.isEmpty()) {
-            return; // no node answered, which does not mean that the members changed
-        }
-        has.forEach((id, member) -> {
-            MemberSight earlier = had.get(id);
+    private void tellMembers(SandboxState now) {
+        Map<String, MemberState> gone = new LinkedHashMap<>();
+        before.members().forEach(member -> gone.put(member.id(), member));
+        for (MemberState member : now.members()) {
+            MemberState earlier = gone.remove(member.id());
             if (earlier == null || !earlier.role().equals(member.role())) {
                 boolean stepsDown = earlier != null && earlier.leader() && member.isVoter();
-                news.add(News.of(
-                        Topic.ETCD,
-                        "member " + id + " (" + named(now, member) + ") is "
-                                + (stepsDown ? "no longer the leader" : withArticle(member.role()))));
+                tellMember(now, member, stepsDown ? "is no longer the leader" : "is " + withArticle(member.role()));
             }
-        });
-        had.forEach((id, member) -> {
-            if (!has.containsKey(id)) {
-                news.add(News.of(Topic.ETCD, "member " + id + " (" + named(before, member) + ") has left the cluster"));
-            }
-        });
+        }
+        gone.values().forEach(member -> tellMember(before, member, "has left the cluster"));
     }
 
-    private void tellQuorum(Sight now, List<News> news) {
-        if (now.members().isEmpty()) {
-            return; // no node answered
-        }
+    private void tellMember(SandboxState state, MemberState member, String what) {
+        List<NodeState> nodes = state.find(member.nameOrAddress());
+        String name = nodes.isEmpty() ? member.nameOrAddress() : nodes.get(0).name();
+        reporter.tell(Topic.ETCD, "member " + member.id() + " (" + name + ") " + what);
+    }
+
+    private void tellQuorum(SandboxState now) {
         Quorum was = quorum;
         quorum = quorum(now);
         if (quorum != was) {
-            words(was, now).ifPresent(text -> news.add(News.of(Topic.ALERT, text)));
+            describe(was, now).ifPresent(text -> reporter.tell(Topic.ALERT, text));
         }
     }
 
-    private Quorum quorum(Sight now) {
+    private Quorum quorum(SandboxState now) {
         if (now.hasQuorum() || quorum == Quorum.NOT_YET) {
             return now.hasQuorum() ? Quorum.THERE : Quorum.NOT_YET;
         }
         return now.isLost() ? Quorum.LOST_FOR_GOOD : Quorum.LOST;
     }
 
-    private Optional<String> words(Quorum was, Sight now) {
+    private Optional<String> describe(Quorum was, SandboxState now) {
         String needed = " of " + count(now.voters(), "voter") + ", and " + now.quorum() + " are a quorum";
         return switch (quorum) {
             case NOT_YET -> Optional.empty();
@@ -163,22 +142,6 @@ final class SandboxTimeline {
 
     static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
-    private static Map<String, MemberSight> byId(Sight sight) {
-        Map<String, MemberSight> members = new HashMap<>();
-        sight.members().forEach(member -> members.put(member.id(), member));
-        return members;
-    }
-
-    private static String named(Sight sight, MemberSight member) {
-        return sight.nodes().stream()
-                .filter(node -> node.member()
-                        .filter(it -> Objects.equals(it.id(), member.id()))
-                        .isPresent())
-                .map(NodeSight::name)
-                .findFirst()
-                .orElse(member.name().isEmpty() ? member.address() : member.name());
     }
 
     private static String withArticle(String role) {

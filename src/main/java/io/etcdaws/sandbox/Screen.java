@@ -1,7 +1,8 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeSight.PastRound;
+import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.aws.CloudInstance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,35 +23,35 @@ final class Screen {
     private static final int LEAST_TIMELINE = 5;
 
     /** Whose reasons are shown, depending on the space. */
-    private static final List<Predicate<PastRound>> REASONS =
+    private static final List<Predicate<Round>> REASONS =
             List.of(round -> true, round -> !round.converged(), round -> false);
 
     static final int PAGE_FRAME = 2;
 
     private Screen() {}
 
-    static List<String> state(Sight sight) {
-        return state(sight, true, round -> true);
+    static List<String> state(SandboxState state) {
+        return state(state, true, round -> true);
     }
 
-    private static List<String> state(Sight sight, boolean wide, Predicate<PastRound> reasons) {
+    private static List<String> state(SandboxState state, boolean wide, Predicate<Round> reasons) {
         List<String> lines = new ArrayList<>();
-        lines.add(ABOUT + sight.group() + ", " + summary(sight));
+        lines.add(ABOUT + Sandbox.GROUP + ", " + summary(state));
         lines.add("");
-        String layout = layout(sight, wide);
+        String layout = layout(state, wide);
         lines.add(String.format(
                 layout, "node", "instance", "address", "zone", "state", "etcd", "member", "last decision"));
-        sight.nodes().forEach(node -> addNode(lines, node, layout, reasons));
-        sight.strays()
-                .forEach(member -> lines.add(INDENT + "member " + member.id() + " ("
-                        + (member.name().isEmpty() ? member.address() : member.name()) + "), a " + member.role()
-                        + ", has no instance"));
+        state.nodes().forEach(node -> addNode(lines, node, layout, reasons));
+        for (MemberState member : state.strays()) {
+            String name = member.id() + " (" + member.nameOrAddress() + ")";
+            lines.add(INDENT + "member " + name + ", a " + member.role() + ", has no instance");
+        }
         return lines;
     }
 
     /** A narrow terminal omits the columns that the node number implies. */
-    private static String layout(Sight sight, boolean wide) {
-        int widest = sight.nodes().stream()
+    private static String layout(SandboxState state, boolean wide) {
+        int widest = state.nodes().stream()
                 .mapToInt(node -> lifecycle(node).length())
                 .max()
                 .orElse(0);
@@ -64,15 +65,15 @@ final class Screen {
      *
      * @param timeline the latest event last
      */
-    static List<String> full(Sight sight, List<String> timeline, int rows, int columns) {
+    static List<String> full(SandboxState state, List<String> timeline, int rows, int columns) {
         List<String> tail = List.of("", COMMANDS);
         Optional<List<String>> fitting = REASONS.stream()
-                .map(reasons -> state(sight, columns >= WIDE, reasons))
-                .filter(state -> state.size() + 1 + LEAST_TIMELINE + tail.size() <= rows)
+                .map(reasons -> state(state, columns >= WIDE, reasons))
+                .filter(table -> table.size() + 1 + LEAST_TIMELINE + tail.size() <= rows)
                 .findFirst();
-        List<String> lines = new ArrayList<>(fitting.orElseGet(() -> state(sight, columns >= WIDE, round -> false)));
+        List<String> lines = new ArrayList<>(fitting.orElseGet(() -> state(state, columns >= WIDE, round -> false)));
         if (lines.get(0).length() > columns) {
-            lines.set(0, summary(sight));
+            lines.set(0, summary(state));
         }
         lines.add("");
         lines.addAll(tail);
@@ -114,52 +115,39 @@ final class Screen {
         return line.length() <= columns ? line : line.substring(0, Math.max(1, columns - 1)) + "…";
     }
 
-    private static String summary(Sight sight) {
-        return sight.inService() + " of " + sight.desired() + " instances in service; etcd: " + members(sight)
-                + (sight.refreshing() ? "; instance refresh" : "")
-                + (sight.converged() ? "; no change needed" : "");
+    private static String summary(SandboxState state) {
+        return state.inService() + " of " + state.desired() + " instances in service; etcd: " + members(state)
+                + (state.refreshing() ? "; instance refresh" : "")
+                + (state.converged() ? "; no change needed" : "");
     }
 
-    private static String members(Sight sight) {
-        if (sight.members().isEmpty()) {
+    private static String members(SandboxState state) {
+        if (state.members().isEmpty()) {
             return "no answer";
         }
-        String quorum = sight.hasQuorum() ? "" : sight.isLost() ? ", QUORUM LOST FOR GOOD" : ", NO QUORUM";
-        return sight.serving() + " of " + SandboxTimeline.count(sight.voters(), "voter") + " healthy" + quorum
-                + (sight.hasQuorum() && !sight.hasLeader() ? ", no leader" : "");
+        String quorum = state.hasQuorum() ? "" : state.isLost() ? ", QUORUM LOST FOR GOOD" : ", NO QUORUM";
+        return state.serving() + " of " + SandboxTimeline.count(state.voters(), "voter") + " healthy" + quorum
+                + (state.hasQuorum() && !state.hasLeader() ? ", no leader" : "");
     }
 
-    private static void addNode(List<String> lines, NodeSight node, String layout, Predicate<PastRound> reasons) {
-        Optional<PastRound> latest = node.latest();
-        String zone = node.instance().zone();
-        lines.add(String.format(
-                        layout,
-                        node.instance().number(),
-                        node.instance().id(),
-                        node.instance().address(),
-                        zone.substring(zone.length() - 2),
-                        lifecycle(node),
-                        etcd(node),
-                        node.member().map(MemberSight::role).orElse("-"),
-                        latest.map(PastRound::what).orElse(node.machine().isPresent() ? "none yet" : "-"))
-                .stripTrailing());
+    private static void addNode(List<String> lines, NodeState node, String layout, Predicate<Round> reasons) {
+        Optional<Round> latest = node.latest();
+        CloudInstance it = node.instance();
+        String zone = it.zone().substring(it.zone().length() - 2);
+        String role = node.member().map(MemberState::role).orElse("-");
+        String what = latest.map(Round::what).orElse(node.etcd().isPresent() ? "none yet" : "-");
+        lines.add(layout.formatted(it.number(), it.id(), it.address(), zone, lifecycle(node), etcd(node), role, what));
         latest.filter(reasons)
                 .filter(decided -> !decided.why().isEmpty())
                 .ifPresent(decided -> lines.add(INDENT + decided.why() + " (rule " + decided.rule() + ")"));
     }
 
-    private static String lifecycle(NodeSight node) {
-        String lifecycle = node.instance().lifecycle();
-        return node.instance().inService() || !lifecycle.equals("InService") ? lifecycle : lifecycle + ", lost";
+    private static String lifecycle(NodeState node) {
+        return node.instance().lifecycle() + (node.isLost() ? ", lost" : "");
     }
 
-    private static String etcd(NodeSight node) {
-        if (node.cutOff()) {
-            return "isolated";
-        }
-        return node.machine()
-                .map(EtcdState::name)
-                .map(name -> name.toLowerCase(Locale.ROOT))
-                .orElse("-");
+    private static String etcd(NodeState node) {
+        String state = node.etcd().map(EtcdState::name).orElse("-");
+        return node.isolated() ? "isolated" : state.toLowerCase(Locale.ROOT);
     }
 }

@@ -1,7 +1,5 @@
 package io.etcdaws.sandbox;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,18 +35,10 @@ public final class Service {
         if (runs()) {
             due = Instant.now().plus(restartPause);
         } else if (enabled && !Instant.now().isBefore(due)) {
-            start();
+            process = Optional.of(ProcessTree.start(command.get()));
+            starts++;
+            due = Instant.now().plus(restartPause);
         }
-    }
-
-    private void start() {
-        try {
-            process = Optional.of(command.get().start());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        starts++;
-        due = Instant.now().plus(restartPause);
     }
 
     synchronized boolean runs() {

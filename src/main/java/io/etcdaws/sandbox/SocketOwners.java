@@ -3,11 +3,11 @@ package io.etcdaws.sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -104,11 +104,7 @@ final class SocketOwners {
     }
 
     private static String hexadecimal(InetSocketAddress end) {
-        byte[] numbers = end.getAddress().getAddress();
-        StringBuilder text = new StringBuilder();
-        for (int i = numbers.length - 1; i >= 0; i--) {
-            text.append(String.format("%02X", numbers[i]));
-        }
-        return text + String.format(Locale.ROOT, ":%04X", end.getPort());
+        int address = ByteBuffer.wrap(end.getAddress().getAddress()).getInt();
+        return String.format("%08X:%04X", Integer.reverseBytes(address), end.getPort());
     }
 }

@@ -1,5 +1,7 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.SandboxException.require;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -48,11 +50,7 @@ enum Story {
     }
 
     List<Command> commands() {
-        try {
-            return CommandParser.script(script.lines().toList());
-        } catch (Misuse e) {
-            throw new IllegalStateException(e);
-        }
+        return Command.parseScript(script.lines().toList());
     }
 
     /** The name in commands. */
@@ -61,14 +59,9 @@ enum Story {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static Story named(String name) throws Misuse {
-        return Stream.of(values())
-                .filter(story -> story.toString().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new Misuse("the stories are " + String.join(", ", names())));
-    }
-
-    private static List<String> names() {
-        return Stream.of(values()).map(Story::toString).toList();
+    static Story named(String name) {
+        List<String> names = Stream.of(values()).map(Story::toString).toList();
+        require(names.contains(name), "the stories are " + String.join(", ", names));
+        return values()[names.indexOf(name)];
     }
 }

@@ -2,14 +2,15 @@ package io.etcdaws.sandbox;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.function.Supplier;
 
 /** Shows the sandbox: redraws a terminal, or prints new lines elsewhere. */
@@ -67,36 +68,23 @@ final class Terminal {
 
     static Terminal of(PrintStream out, boolean typedIn) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        return new Terminal(out, !dumb && isTerminal(0) && isTerminal(1), typedIn, Terminal::askStty);
+        return new Terminal(out, !dumb && isTerminal(), typedIn, Terminal::askStty);
     }
 
-    private static boolean isTerminal(int descriptor) {
+    private static boolean isTerminal() {
+        ProcessBuilder test = new ProcessBuilder("sh", "-c", "test -t 0 && test -t 1").inheritIO();
         try {
-            return new ProcessBuilder("test", "-t", Integer.toString(descriptor))
-                            .inheritIO()
-                            .start()
-                            .waitFor()
-                    == 0;
+            return test.start().onExit().join().exitValue() == 0;
         } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             return false;
         }
     }
 
     private static Optional<Size> askStty() {
-        try {
-            Process stty = new ProcessBuilder("stty", "size")
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            String[] told = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
-                    .strip()
-                    .split(" ", -1);
-            return told.length == 2
-                    ? Optional.of(new Size(Integer.parseInt(told[0]), Integer.parseInt(told[1])))
-                    : Optional.empty();
-        } catch (IOException | NumberFormatException e) {
+        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(ProcessBuilder.Redirect.INHERIT);
+        try (Scanner numbers = new Scanner(stty.start().inputReader())) {
+            return Optional.of(new Size(numbers.nextInt(), numbers.nextInt()));
+        } catch (IOException | NoSuchElementException e) {
             return Optional.empty();
         }
     }
@@ -111,8 +99,8 @@ final class Terminal {
     }
 
     /** Whether a line is due, because only a write shows whether anybody still reads. */
-    synchronized boolean isQuiet(Instant now) {
-        return !live && now.isAfter(lastTold.plus(LONGEST_SILENCE));
+    synchronized boolean isQuiet() {
+        return !live && Instant.now().isAfter(lastTold.plus(LONGEST_SILENCE));
     }
 
     /** Whether the output was closed. */
@@ -120,9 +108,9 @@ final class Terminal {
         return out.checkError();
     }
 
-    synchronized void tell(Instant at, String what) {
-        lastTold = at;
-        add(TIME.format(at.atZone(ZoneId.systemDefault())) + "  " + what);
+    synchronized void tell(String what) {
+        lastTold = Instant.now();
+        add(TIME.format(lastTold.atZone(ZoneId.systemDefault())) + "  " + what);
     }
 
     synchronized void remark(String what) {
@@ -159,18 +147,15 @@ final class Terminal {
                 : List.of();
     }
 
-    synchronized void draw(Sight sight) {
+    synchronized void draw(SandboxState state) {
         if (!live || left) {
             return;
         }
-        StringBuilder text = new StringBuilder();
-        if (!entered) {
-            entered = true;
-            text.append(OTHER_SCREEN);
-        }
-        follow();
+        StringBuilder text = new StringBuilder(entered ? "" : OTHER_SCREEN);
+        entered = true;
+        resize();
         List<String> lines = answer.isEmpty()
-                ? Screen.full(sight, timeline, room(), size.columns())
+                ? Screen.full(state, timeline, room(), size.columns())
                 : Screen.page(Screen.wrapped(answer, size.columns()), room());
         text.append(prompted ? SAVE_CURSOR : "").append(HOME);
         lines.forEach(line -> text.append(line).append(CLEAR_LINE).append("\r\n"));
@@ -184,7 +169,7 @@ final class Terminal {
     }
 
     /** Restores the terminal and prints the last state. */
-    synchronized void leave(Sight sight) {
+    synchronized void leave(SandboxState state) {
         if (!entered || left) {
             return;
         }
@@ -192,7 +177,7 @@ final class Terminal {
         out.print(FIRST_SCREEN);
         timeline.forEach(out::println);
         out.println();
-        Screen.state(sight).forEach(out::println);
+        Screen.state(state).forEach(out::println);
         out.flush();
     }
 
@@ -200,7 +185,7 @@ final class Terminal {
         return size.rows() - ROWS_FOR_TYPING;
     }
 
-    private void follow() {
+    private void resize() {
         Size now = measure.get()
                 .map(told -> new Size(Math.max(LEAST_ROWS, told.rows()), Math.max(LEAST_COLUMNS, told.columns())))
                 .orElse(size);

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.Fixtures.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -51,8 +51,7 @@ class EtcdBinaryTest {
     }
 
     private static String refused(Optional<Path> given) {
-        return String.valueOf(assertThrows(Misuse.class, () -> EtcdBinary.find(given, "/nowhere"))
-                .getMessage());
+        return failure(() -> EtcdBinary.find(given, "/nowhere"));
     }
 
     private Path etcdThatSays(String words) throws IOException {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LoopbackNetworkTest {
     @Test
-    void isExclusiveUntilItIsReleased() throws Misuse {
+    void isExclusiveUntilItIsReleased() {
         LoopbackNetwork first = LoopbackNetwork.take();
         LoopbackNetwork second = LoopbackNetwork.take();
         first.release();
@@ -18,11 +18,10 @@ class LoopbackNetworkTest {
     }
 
     @Test
-    void leavesOutANetworkOfWhichAnyAddressIsInUse() throws Misuse, IOException {
+    void leavesOutANetworkOfWhichAnyAddressIsInUse() throws IOException {
         LoopbackNetwork free = LoopbackNetwork.take();
         free.release();
-        try (ServerSocket leftOver =
-                Ports.listen(free.prefix() + ".200", Machine.PEER_PORT).orElseThrow()) {
+        try (ServerSocket leftOver = LoopbackNetwork.listen(free.prefix() + ".200", Machine.PEER_PORT)) {
             LoopbackNetwork other = LoopbackNetwork.take();
             other.release();
             assertEquals(Machine.PEER_PORT, leftOver.getLocalPort());

@@ -19,7 +19,7 @@ class NetworkTest {
 
     @Test
     void cutsBothDirectionsAndNothingElse() {
-        network.cutOff("one");
+        network.isolate("one");
         assertEquals(false, passes(link("one", "two")));
         assertEquals(false, passes(link("two", "one")));
         assertEquals(true, passes(link("one", "one")), "a node reaches itself");
@@ -30,9 +30,9 @@ class NetworkTest {
 
     @Test
     void letsWhatWaitsThroughWhenItIsHealed() {
-        network.cutOff("one");
-        network.cutOff("three");
-        CompletableFuture<Void> waiting = network.passage(link("one", "two")).toCompletableFuture();
+        network.isolate("one");
+        network.isolate("three");
+        CompletableFuture<Void> waiting = network.whenOpen(link("one", "two")).toCompletableFuture();
         network.heal("three");
         assertEquals(false, waiting.isDone());
         network.heal("one");
@@ -41,7 +41,7 @@ class NetworkTest {
     }
 
     private boolean passes(Link link) {
-        return network.passage(link).toCompletableFuture().isDone();
+        return network.whenOpen(link).toCompletableFuture().isDone();
     }
 
     private Link link(String from, String to) {

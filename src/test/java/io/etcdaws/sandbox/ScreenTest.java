@@ -1,5 +1,12 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.Fixtures.alone;
+import static io.etcdaws.sandbox.Fixtures.converged;
+import static io.etcdaws.sandbox.Fixtures.group;
+import static io.etcdaws.sandbox.Fixtures.member;
+import static io.etcdaws.sandbox.Fixtures.node;
+import static io.etcdaws.sandbox.Fixtures.silent;
+import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,51 +22,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScreenTest {
     @Test
     void showsGroupMembersAndDecisions() {
-        NodeSight launching = Sights.silent(4, "Pending:Wait", Optional.of(EtcdState.DOWN));
-        Sight sight = new Sight(
-                "sandbox",
-                3,
-                true,
-                List.of(
-                        Sights.node(1, true),
-                        Sights.node(2, EtcdState.HANGS, false, "wait for node 3", "it is dead"),
-                        launching),
-                List.of(new MemberSight("a3", "i-00000003", "127.77.0.3", false, false)));
+        NodeState launching = silent(4, "Pending:Wait", Optional.of(EtcdState.DOWN));
+        NodeState frozen = node(2, EtcdState.HANGS, false, "wait for node 3", "it is dead");
+        List<NodeState> nodes = List.of(node(1, true), frozen, launching);
+        SandboxState state = new SandboxState(3, true, nodes, List.of(member(3, false)));
         assertEquals("""
                 etcd-aws sandbox: group sandbox, 2 of 3 instances in service; etcd: 1 of 3 voters healthy, NO QUORUM; instance refresh
 
-                node  instance    address     zone  state         etcd      member   last decision
-                1     i-00000001  127.77.0.1  1a    InService     runs      leader   no change needed
+                node  instance    address     zone  state               etcd      member   last decision
+                1     i-00000001  127.77.0.1  1a    InService           runs      leader   no change needed
                       every member is a healthy voter (rule no-change-needed)
-                2     i-00000002  127.77.0.2  1a    InService     hangs     voter    wait for node 3
+                2     i-00000002  127.77.0.2  1a    InService           hangs     voter    wait for node 3
                       it is dead (rule remove-dead-member)
-                4     i-00000004  127.77.0.4  1a    Pending:Wait  down      -        none yet
+                4     i-00000004  127.77.0.4  1a    Pending:Wait        down      -        none yet
                       member a3 (i-00000003), a voter, has no instance
-                """.stripTrailing(), squeezed(Screen.state(sight)));
-    }
-
-    /** The column for lifecycle states is as wide as the longest, which would not fit here. */
-    private static String squeezed(List<String> lines) {
-        return String.join("\n", lines)
-                .replace("state              ", "state        ")
-                .replace("InService          ", "InService    ")
-                .replace("Pending:Wait       ", "Pending:Wait ");
+                """.stripTrailing(), String.join("\n", Screen.state(state)));
     }
 
     @Test
     void saysWhenTheQuorumCannotComeBack() {
-        List<MemberSight> gone = List.of(
-                new MemberSight("a2", "i-00000002", "127.77.0.2", false, false),
-                new MemberSight("a3", "i-00000003", "127.77.0.3", false, false));
-        Sight alone = new Sight("sandbox", 3, false, List.of(Sights.node(1, false)), gone);
-        assertTrue(Screen.state(alone).get(0).contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
+        assertTrue(Screen.state(alone()).get(0).contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
     }
 
     @Test
     void fitsTheTerminal() {
         List<String> timeline =
                 IntStream.range(0, 100).mapToObj(i -> "line " + i).toList();
-        List<String> lines = Screen.full(Sights.converged(), timeline, 24, 60);
+        List<String> lines = Screen.full(converged(), timeline, 24, 60);
         assertEquals(24, lines.size());
         assertTrue(lines.stream().allMatch(line -> line.length() <= 60));
         assertTrue(lines.contains("line 99"), "the last things that happened");
@@ -68,10 +57,10 @@ class ScreenTest {
     @ParameterizedTest
     @CsvSource({"7, 13, 60", "7, 22, 80", "5, 22, 80", "3, 22, 80", "9, 10, 40", "3, 3, 20"})
     void fitsNodesAndRecentEventsOnTheScreen(int nodes, int rows, int columns) {
-        Sight sight = Sights.of(IntStream.rangeClosed(1, nodes)
-                .mapToObj(number -> Sights.node(number, number == 1))
-                .toArray(NodeSight[]::new));
-        List<String> lines = Screen.full(sight, List.of("an old line", "the last line"), rows, columns);
+        SandboxState state = group(IntStream.rangeClosed(1, nodes)
+                .mapToObj(number -> node(number, number == 1))
+                .toArray(NodeState[]::new));
+        List<String> lines = Screen.full(state, List.of("an old line", "the last line"), rows, columns);
         assertTrue(lines.size() <= rows, () -> String.join("\n", lines));
         assertTrue(lines.get(0).startsWith(nodes + " of 3 "), lines.get(0));
         long shown = lines.stream().filter(line -> line.contains(" InService ")).count();
@@ -88,16 +77,15 @@ class ScreenTest {
 
     @Test
     void showsDecisionsInANarrowTerminalAndReasonsIfThereIsRoom() {
-        NodeSight waiting = Sights.node(2, EtcdState.RUNS, false, "wait for node 3", "it is dead");
-        Sight sight = Sights.of(Sights.node(1, true), waiting, Sights.node(3, false));
-        List<String> roomy = Screen.full(sight, List.of(), 17, 80);
+        SandboxState state = waiting(EtcdState.RUNS, "wait for node 3");
+        List<String> roomy = Screen.full(state, List.of(), 17, 80);
         assertTrue(roomy.contains("2     InService    runs      voter    wait for node 3"));
         assertTrue(roomy.contains("      it is dead (rule remove-dead-member)")
                 && roomy.contains("      every member is a healthy voter (rule no-change-needed)"));
-        List<String> tight = Screen.full(sight, List.of(), 15, 80);
+        List<String> tight = Screen.full(state, List.of(), 15, 80);
         assertTrue(
                 tight.contains("      it is dead (rule remove-dead-member)"), "the reason of one that is not content");
         assertFalse(tight.contains("      every member is a healthy voter (rule no-change-needed)"));
-        assertFalse(Screen.full(sight, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
+        assertFalse(Screen.full(state, List.of(), 14, 80).contains("      it is dead (rule remove-dead-member)"));
     }
 }

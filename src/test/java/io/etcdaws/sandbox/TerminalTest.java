@@ -1,15 +1,14 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.Fixtures.converged;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -26,13 +25,9 @@ class TerminalTest {
 
     @Test
     void detectsClosedOutput() {
-        OutputStream closed = new OutputStream() {
-            @Override
-            public void write(int octet) throws IOException {
-                throw new IOException("the pipe was closed");
-            }
-        };
-        Terminal nowhere = new Terminal(new PrintStream(closed), false, true, Optional::empty);
+        PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
+        closed.close();
+        Terminal nowhere = new Terminal(closed, false, true, Optional::empty);
         nowhere.remark("unseen");
         assertTrue(nowhere.isGone());
         assertFalse(live.isGone());
@@ -85,7 +80,7 @@ class TerminalTest {
     void putsALongAnswerIntoTheTimelineOfAScript() {
         Terminal watched = new Terminal(out, true, false, () -> Optional.of(size));
         watched.print(LONG);
-        watched.draw(Sights.converged());
+        watched.draw(converged());
         String drawn = bytes.toString(StandardCharsets.UTF_8);
         assertTrue(drawn.contains("help 24.") && drawn.contains("InService") && !drawn.contains("(Enter"), drawn);
     }
@@ -93,11 +88,11 @@ class TerminalTest {
     @Test
     void printsLinesIfNothingCanBeDrawn() {
         Terminal file = new Terminal(out, false, true, Optional::empty);
-        file.tell(Instant.EPOCH, "node 1 is launched");
+        file.tell("node 1 is launched");
         file.remark("that is for scripts");
         file.print(List.of("help 0."));
-        file.draw(Sights.converged());
-        file.leave(Sights.converged());
+        file.draw(converged());
+        file.leave(converged());
         String printed = bytes.toString(StandardCharsets.UTF_8);
         assertTrue(
                 printed.matches("\\d\\d:\\d\\d:\\d\\d  node 1 is launched\\Rthat is for scripts\\Rhelp 0\\.\\R"),
@@ -107,7 +102,7 @@ class TerminalTest {
 
     private String draw() {
         bytes.reset();
-        live.draw(Sights.converged());
+        live.draw(converged());
         return bytes.toString(StandardCharsets.UTF_8);
     }
 }

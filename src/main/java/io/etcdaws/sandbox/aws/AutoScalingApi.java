@@ -8,16 +8,10 @@ import java.util.List;
 import java.util.UUID;
 
 /** The Auto Scaling API, version 2011-01-01, as far as etcd-aws calls it or tells operators to. */
-final class AutoScalingApi {
+record AutoScalingApi(Cloud cloud) {
     static final String VERSION = "2011-01-01";
     private static final String NAMESPACE = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
     private static final String MEMBER = "member";
-
-    private final Cloud cloud;
-
-    AutoScalingApi(Cloud cloud) {
-        this.cloud = cloud;
-    }
 
     String answer(Query query) {
         String action = query.action();
@@ -28,11 +22,7 @@ final class AutoScalingApi {
 
     static String error(Refusal refusal) {
         return "<ErrorResponse xmlns=\"" + NAMESPACE + "\">"
-                + element(
-                        "Error",
-                        text("Type", "Sender"),
-                        text("Code", refusal.code()),
-                        text("Message", String.valueOf(refusal.getMessage())))
+                + element("Error", text("Type", "Sender"), refusal.toXml())
                 + text("RequestId", UUID.randomUUID()) + "</ErrorResponse>";
     }
 
@@ -45,14 +35,11 @@ final class AutoScalingApi {
             }
             case "DescribeAutoScalingInstances" -> {
                 List<String> ids = query.texts("InstanceIds.member");
-                List<CloudInstance> instances = inGroup().stream()
+                List<CloudInstance> instances = cloud.inGroup().stream()
                         .filter(instance -> ids.isEmpty() || ids.contains(instance.id()))
                         .toList();
-                return list(
-                        "AutoScalingInstances",
-                        MEMBER,
-                        instances,
-                        instance -> text("AutoScalingGroupName", cloud.group()) + instance(instance));
+                String group = text("AutoScalingGroupName", cloud.group());
+                return list("AutoScalingInstances", MEMBER, instances, instance -> group + instance(instance));
             }
             case "DescribeLifecycleHooks" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
@@ -106,18 +93,11 @@ final class AutoScalingApi {
     }
 
     private String group(Cloud of) {
+        var tags = List.copyOf(of.tags().entrySet());
         return text("AutoScalingGroupName", of.group())
                 + text("DesiredCapacity", of.desired())
-                + list("Instances", MEMBER, inGroup(), AutoScalingApi::instance)
-                + list(
-                        "Tags",
-                        MEMBER,
-                        List.copyOf(of.tags().entrySet()),
-                        tag -> text("Key", tag.getKey()) + text("Value", tag.getValue()));
-    }
-
-    private List<CloudInstance> inGroup() {
-        return cloud.instances().stream().filter(CloudInstance::inGroup).toList();
+                + list("Instances", MEMBER, cloud.inGroup(), AutoScalingApi::instance)
+                + list("Tags", MEMBER, tags, tag -> text("Key", tag.getKey()) + text("Value", tag.getValue()));
     }
 
     private static String instance(CloudInstance instance) {

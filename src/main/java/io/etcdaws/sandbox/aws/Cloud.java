@@ -11,9 +11,8 @@ import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_WAIT;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,12 +41,14 @@ public final class Cloud {
     private final String group;
     private final String network;
     private final InstantSource clock;
-    private final Map<Integer, CloudInstance> instances = new TreeMap<>();
+    private final List<CloudInstance> instances = new ArrayList<>();
     private final Map<String, String> tags = new TreeMap<>();
-    private final Deque<Integer> toReplace = new ArrayDeque<>();
     private boolean hooks = true;
     private boolean refreshing;
     private int desired;
+
+    /** The number of the newest instance that the refresh replaces. */
+    private int lastToReplace;
 
     /**
      * Creates an empty group.
@@ -75,7 +76,11 @@ public final class Cloud {
 
     /** All instances, also terminated ones. */
     public synchronized List<CloudInstance> instances() {
-        return List.copyOf(instances.values());
+        return List.copyOf(instances);
+    }
+
+    public List<CloudInstance> inGroup() {
+        return matching(CloudInstance::inGroup);
     }
 
     public synchronized boolean refreshing() {
@@ -141,7 +146,7 @@ public final class Cloud {
             throw new Refusal("InstanceRefreshInProgress", "An instance refresh is already in progress.");
         }
         refreshing = true;
-        toReplace.addAll(numbers(CloudInstance::counts));
+        lastToReplace = instances.size();
     }
 
     synchronized void complete(String hook, String id, boolean proceed) {
@@ -155,7 +160,7 @@ public final class Cloud {
 
     synchronized void heartbeat(String hook, String id) {
         CloudInstance instance = held(hook, id);
-        instances.put(instance.number(), instance.refreshed(clock.instant()));
+        move(instance, instance.lifecycle(), instance.state()); // starts the hook's timeout again
     }
 
     private CloudInstance held(String hook, String id) {
@@ -186,9 +191,7 @@ public final class Cloud {
 
     private void advance(CloudInstance instance) {
         Duration age = Duration.between(instance.since(), clock.instant());
-        if (instance.state().equals(TERMINATED) && instance.inGroup() && age.compareTo(TRANSITION) >= 0) {
-            move(instance, "", TERMINATED);
-        } else if (instance.state().equals(SHUTTING_DOWN) && age.compareTo(TRANSITION) >= 0) {
+        if (instance.over() && instance.inGroup() && age.compareTo(TRANSITION) >= 0) {
             move(instance, "", TERMINATED);
         } else if (instance.lifecycle().equals(PENDING) && age.compareTo(TRANSITION) >= 0) {
             move(instance, booted(), RUNNING);
@@ -198,29 +201,29 @@ public final class Cloud {
     }
 
     private void scale() {
-        List<Integer> counted = numbers(CloudInstance::counts);
+        List<CloudInstance> counted = matching(CloudInstance::counts);
         for (int missing = counted.size(); missing < desired && instances.size() < MOST_INSTANCES; missing++) {
             launch(nextAddress(), PENDING, "pending");
         }
-        counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(oldest -> terminate(instance(oldest)));
+        counted.stream().limit(Math.max(0, counted.size() - desired)).forEach(this::terminate);
     }
 
     /** Replaces the next instance when the group is complete. */
     private void replace() {
-        boolean whole = numbers(CloudInstance::inService).size() == desired
-                && numbers(CloudInstance::inGroup).size() == desired;
+        boolean whole = matching(CloudInstance::inService).size() == desired
+                && inGroup().size() == desired;
         if (!refreshing || !whole) {
             return;
         }
-        toReplace.removeIf(number -> !instance(number).counts());
-        Optional.ofNullable(toReplace.poll())
-                .ifPresentOrElse(number -> terminate(instance(number)), () -> refreshing = false);
+        matching(it -> it.counts() && it.number() <= lastToReplace).stream()
+                .findFirst()
+                .ifPresentOrElse(this::terminate, () -> refreshing = false);
     }
 
     private CloudInstance launch(String address, String lifecycle, String state) {
         int number = instances.size() + 1;
-        instances.put(number, new CloudInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
-        return instance(number);
+        instances.add(new CloudInstance(number, address, emptiestZone(), lifecycle, state, clock.instant()));
+        return instances.get(number - 1);
     }
 
     private void terminate(CloudInstance instance) {
@@ -242,22 +245,15 @@ public final class Cloud {
     private String emptiestZone() {
         return ZONES.stream()
                 .min(Comparator.comparing(zone ->
-                        numbers(it -> it.counts() && it.zone().equals(zone)).size()))
+                        matching(it -> it.counts() && it.zone().equals(zone)).size()))
                 .orElseThrow();
     }
 
-    private CloudInstance instance(int number) {
-        return Optional.ofNullable(instances.get(number)).orElseThrow();
-    }
-
-    private List<Integer> numbers(Predicate<CloudInstance> which) {
-        return instances.values().stream()
-                .filter(which)
-                .map(CloudInstance::number)
-                .toList();
+    private synchronized List<CloudInstance> matching(Predicate<CloudInstance> which) {
+        return instances.stream().filter(which).toList();
     }
 
     private void move(CloudInstance instance, String lifecycle, String state) {
-        instances.put(instance.number(), instance.moved(lifecycle, state, clock.instant()));
+        instances.set(instance.number() - 1, instance.moved(lifecycle, state, clock.instant()));
     }
 }

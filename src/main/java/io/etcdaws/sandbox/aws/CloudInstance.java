@@ -58,9 +58,4 @@ public record CloudInstance(int number, String address, String zone, String life
     CloudInstance moved(String newLifecycle, String newState, Instant now) {
         return new CloudInstance(number, address, zone, newLifecycle, newState, now);
     }
-
-    /** Starts the hook's timeout again. */
-    CloudInstance refreshed(Instant now) {
-        return moved(lifecycle, state, now);
-    }
 }

@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** The EC2 API, version 2016-11-15, as far as etcd-aws needs it. */
-final class Ec2Api {
+record Ec2Api(Cloud cloud) {
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
     private static final String ITEM = "item";
 
@@ -20,35 +20,19 @@ final class Ec2Api {
             "network-interface.addresses.private-ip-address",
             instance -> instance.over() ? "" : instance.address());
 
-    private final Cloud cloud;
-
-    Ec2Api(Cloud cloud) {
-        this.cloud = cloud;
-    }
-
     String answer(Query query) {
         if (!query.action().equals("DescribeInstances")) {
             throw new Refusal("InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
         }
+        String reservations =
+                list("reservationSet", ITEM, found(query), it -> element("instancesSet", element(ITEM, instance(it))));
         return "<DescribeInstancesResponse xmlns=\"" + NAMESPACE + "\">" + text("requestId", UUID.randomUUID())
-                + list(
-                        "reservationSet",
-                        ITEM,
-                        found(query),
-                        found -> list("instancesSet", ITEM, List.of(found), Ec2Api::instance))
-                + "</DescribeInstancesResponse>";
+                + reservations + "</DescribeInstancesResponse>";
     }
 
     static String error(Refusal refusal) {
         return element(
-                "Response",
-                element(
-                        "Errors",
-                        element(
-                                "Error",
-                                text("Code", refusal.code()),
-                                text("Message", String.valueOf(refusal.getMessage())))),
-                text("RequestID", UUID.randomUUID()));
+                "Response", element("Errors", element("Error", refusal.toXml())), text("RequestID", UUID.randomUUID()));
     }
 
     private List<CloudInstance> found(Query query) {

@@ -23,9 +23,7 @@ import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.ServerBuilder;
-import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -42,6 +40,7 @@ public final class EmulatedAws {
     private static final long MOST_MILLIS = 5000;
     private static final String TOKEN_HEADER = "X-aws-ec2-metadata-token";
     private static final String TTL_HEADER = "X-aws-ec2-metadata-token-ttl-seconds";
+    private static final String TOKEN = "/latest/api/token";
     private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
     private static final String LATER = "2100-01-01T00:00:00Z";
 
@@ -153,14 +152,12 @@ public final class EmulatedAws {
 
     private CompletionStage<HttpResponse> api(Query query) {
         requests.merge(query.action(), 1L, Long::sum);
+        Refusal throttled = isScaling(query)
+                ? new Refusal("Throttling", "Rate exceeded")
+                : new Refusal(503, "RequestLimitExceeded", "Request limit exceeded.");
         return switch (apiOutage.apply(query.action())) {
             case NONE -> completedFuture(call(query, cloud));
-            case THROTTLED ->
-                completedFuture(refuse(
-                        query,
-                        isScaling(query)
-                                ? new Refusal("Throttling", "Rate exceeded")
-                                : new Refusal(503, "RequestLimitExceeded", "Request limit exceeded.")));
+            case THROTTLED -> completedFuture(refuse(query, throttled));
             case SERVER_ERROR ->
                 completedFuture(refuse(query, new Refusal(500, "InternalFailure", "Internal failure")));
             case NO_ANSWER -> new CompletableFuture<>();
@@ -191,13 +188,7 @@ public final class EmulatedAws {
         String path = request.getUri().path();
         requests.merge(path, 1L, Long::sum);
         return switch (metadataOutage.apply(instance.id())) {
-            case NONE ->
-                completedFuture(
-                        path.equals("/latest/api/token")
-                                ? token(instance, request)
-                                : isAllowed(instance, request)
-                                        ? metadata(path, instance)
-                                        : plain(401, "401 - Unauthorized"));
+            case NONE -> completedFuture(path.equals(TOKEN) ? token(instance, request) : read(instance, request));
             case THROTTLED -> completedFuture(plain(429, "429 - Too Many Requests"));
             case SERVER_ERROR -> completedFuture(plain(500, "500 - Internal Server Error"));
             case NO_ANSWER -> new CompletableFuture<>();
@@ -206,7 +197,12 @@ public final class EmulatedAws {
         };
     }
 
-    private HttpResponse metadata(String path, CloudInstance instance) {
+    private HttpResponse read(CloudInstance instance, HttpRequest request) {
+        String token = request.getHeader(TOKEN_HEADER).map(HttpHeader::value).orElse("");
+        if (!instance.address().equals(tokens.get(token))) {
+            return plain(401, "401 - Unauthorized");
+        }
+        String path = request.getUri().path();
         return switch (path) {
             case "/latest/dynamic/instance-identity/document" -> {
                 JsonObject document = new JsonObject();
@@ -246,23 +242,13 @@ public final class EmulatedAws {
         return plain(200, token).addHeader(RawHeader.create(TTL_HEADER, seconds.get()));
     }
 
-    private boolean isAllowed(CloudInstance instance, HttpRequest request) {
-        return request.getHeader(TOKEN_HEADER)
-                .map(header -> instance.address().equals(tokens.get(header.value())))
-                .orElse(false);
-    }
-
     private static HttpResponse xml(int status, String document) {
-        return answer(status, ContentTypes.TEXT_XML_UTF8, document)
-                .addHeader(
-                        RawHeader.create("x-amzn-RequestId", UUID.randomUUID().toString()));
+        HttpHeader id = RawHeader.create("x-amzn-RequestId", UUID.randomUUID().toString());
+        HttpResponse response = HttpResponse.create().withStatus(status).addHeader(id);
+        return response.withEntity(ContentTypes.TEXT_XML_UTF8, document);
     }
 
     private static HttpResponse plain(int status, String text) {
-        return answer(status, ContentTypes.TEXT_PLAIN_UTF8, text);
-    }
-
-    private static HttpResponse answer(int status, ContentType.NonBinary type, String text) {
-        return HttpResponse.create().withStatus(status).withEntity(HttpEntities.create(type, text));
+        return HttpResponse.create().withStatus(status).withEntity(text);
     }
 }

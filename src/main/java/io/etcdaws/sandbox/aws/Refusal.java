@@ -23,6 +23,10 @@ public final class Refusal extends RuntimeException {
         return code;
     }
 
+    String toXml() {
+        return Xml.text("Code", code) + Xml.text("Message", String.valueOf(getMessage()));
+    }
+
     static Refusal validation(String message) {
         return new Refusal("ValidationError", message);
     }

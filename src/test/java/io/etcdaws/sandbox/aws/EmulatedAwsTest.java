@@ -2,16 +2,12 @@ package io.etcdaws.sandbox.aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.RawHttp;
 import io.etcdaws.aws.PekkoSdkHttpClient;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +20,8 @@ import software.amazon.awssdk.services.autoscaling.model.AutoScalingGroup;
 
 /** Instances and their metadata. {@code test_sandbox.py} compares the answers of the APIs with those of moto. */
 class EmulatedAwsTest {
+    private static final String TOKEN = "X-aws-ec2-metadata-token";
+
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
@@ -52,18 +50,17 @@ class EmulatedAwsTest {
     }
 
     @Test
-    void announcesATerminationInTheMetadata() throws Exception {
+    void announcesATerminationInTheMetadata() {
         complete("etcd-aws-launch", "i-00000001");
-        CloudInstance instance = cloud.instances().get(0);
-        String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
-        String state = metadata + "/latest/meta-data/autoscaling/target-lifecycle-state";
+        RawHttp metadata = metadata();
+        String state = "/latest/meta-data/autoscaling/target-lifecycle-state";
         String token = token(metadata);
-        assertEquals("InService", get(state, token).body());
+        assertEquals("InService", metadata.get(state, token).body());
         autoScaling
                 .terminateInstanceInAutoScalingGroup(
                         it -> it.instanceId("i-00000001").shouldDecrementDesiredCapacity(true))
                 .join();
-        assertEquals("Terminated", get(state, token).body());
+        assertEquals("Terminated", metadata.get(state, token).body());
         assertEquals(2, group().desiredCapacity());
         complete("etcd-aws-terminate", "i-00000001");
         pass(2);
@@ -71,17 +68,13 @@ class EmulatedAwsTest {
     }
 
     @Test
-    void requiresATokenForMetadata() throws Exception {
-        String metadata = aws.serveMetadata(cloud.instances().get(1))
-                .toCompletableFuture()
-                .join();
-        String document = metadata + "/latest/dynamic/instance-identity/document";
-        assertEquals(401, get(document, "none").statusCode());
-        assertEquals(
-                404,
-                get(metadata + "/latest/meta-data/spot/instance-action", token(metadata))
-                        .statusCode());
-        assertEquals(200, get(document, token(metadata)).statusCode());
+    void requiresATokenForMetadata() {
+        RawHttp metadata = metadata();
+        String document = "/latest/dynamic/instance-identity/document";
+        String notice = "/latest/meta-data/spot/instance-action";
+        assertEquals(401, metadata.get(document, TOKEN + ": none").status());
+        assertEquals(404, metadata.get(notice, token(metadata)).status());
+        assertEquals(200, metadata.get(document, token(metadata)).status());
     }
 
     private AutoScalingGroup group() {
@@ -101,19 +94,15 @@ class EmulatedAwsTest {
                 .join();
     }
 
-    private static String token(String metadata) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(metadata + "/latest/api/token"))
-                .header("X-aws-ec2-metadata-token-ttl-seconds", "60")
-                .PUT(BodyPublishers.noBody())
-                .build();
-        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
+    private RawHttp metadata() {
+        CompletionStage<String> url = aws.serveMetadata(cloud.instances().get(0));
+        return new RawHttp(URI.create(url.toCompletableFuture().join()));
     }
 
-    private static HttpResponse<String> get(String url, String token) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .header("X-aws-ec2-metadata-token", token)
-                .build();
-        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    /** The header with a new token. */
+    private static String token(RawHttp metadata) {
+        RawHttp.Response token = metadata.send("PUT", "/latest/api/token", "", TOKEN + "-ttl-seconds: 60");
+        return TOKEN + ": " + token.body();
     }
 
     private void pass(int seconds) {

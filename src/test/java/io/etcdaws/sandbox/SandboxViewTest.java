@@ -1,22 +1,25 @@
 package io.etcdaws.sandbox;
 
+import static io.etcdaws.sandbox.Fixtures.alone;
+import static io.etcdaws.sandbox.Fixtures.converged;
+import static io.etcdaws.sandbox.Fixtures.group;
+import static io.etcdaws.sandbox.Fixtures.silent;
+import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.View;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class SightViewTest {
-    private final SightView view = new SightView(Sight.nothing("sandbox"));
+class SandboxViewTest {
+    private final SandboxView view = new SandboxView();
 
     @Test
     void saysHowTheClusterIsAndWhatItDoes() {
-        NodeSight waiting = Sights.node(2, EtcdState.HANGS, false, "wait for node 3", "it is dead");
-        View shown = after(Sights.of(Sights.node(1, true), waiting, Sights.node(3, false)));
+        View shown = after(waiting(EtcdState.HANGS, "wait for node 3"));
         assertEquals(
                 "Degraded: 2 of 3 voters healthy, none can fail",
                 shown.headline().text());
@@ -31,32 +34,29 @@ class SightViewTest {
 
     @Test
     void remembersTheVotersWhileNoNodeAnswers() {
-        after(Sights.converged());
-        View shown = after(Sights.of(silent(1), silent(2), silent(3)));
+        after(converged());
+        View shown = after(group(down(1), down(2), down(3)));
         assertEquals("No quorum: etcd needs 2 of its 3 voters", shown.headline().text());
         assertEquals("unknown role", shown.cards().get(0).role());
         assertEquals(List.of(), shown.problems(), "their disks are intact");
         assertEquals(
                 "all instances with etcd's data are gone",
-                after(Sights.of()).problems().get(0).text());
+                after(group()).problems().get(0).text());
     }
 
     @Test
     void showsAMemberWithoutItsInstance() {
-        MemberSight stray = new MemberSight("a3", "i-00000003", "127.77.0.3", false, false);
-        Card card = after(new Sight("sandbox", 3, false, List.of(Sights.node(1, true)), List.of(stray)))
-                .cards()
-                .get(1);
+        Card card = after(alone()).cards().get(2);
         assertEquals("i-00000003", card.name());
         assertEquals("", card.zone());
     }
 
-    private View after(Sight sight) {
-        view.follow(sight, Instant.EPOCH);
+    private View after(SandboxState state) {
+        view.follow(state);
         return view.view(List.of());
     }
 
-    private static NodeSight silent(int number) {
-        return Sights.silent(number, "InService", Optional.of(EtcdState.DOWN));
+    private static NodeState down(int number) {
+        return silent(number, "InService", Optional.of(EtcdState.DOWN));
     }
 }

@@ -3,17 +3,15 @@ package io.etcdaws.sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The temporary directory, with a shell that cleans up if the sandbox is killed. */
-final class Home {
+record WorkDirectory(Path directory, Process cleaner) {
     private static final String CLEANER = """
             trap '' INT TERM HUP QUIT
             pids=
@@ -23,38 +21,21 @@ final class Home {
             printf '%s%s\\n' "$1" "etcd-aws sandbox was killed; removed its processes and files"
             """;
 
-    private final Path directory;
-    private final Process cleaner;
-    private final Writer toCleaner;
-
-    private Home(Path directory, Process cleaner) {
-        this.directory = directory;
-        this.cleaner = cleaner;
-        this.toCleaner = cleaner.outputWriter(StandardCharsets.UTF_8);
-    }
-
-    /**
-     * Creates the directory.
-     *
-     * @param restoration restores the terminal
-     */
-    static Home make(String restoration) throws IOException {
+    /** The shell prints the restoration, which restores the terminal. */
+    static WorkDirectory make(String restoration) throws IOException {
         Path directory = Files.createTempDirectory("etcd-aws-sandbox-");
         Process cleaner = new ProcessBuilder("sh", "-c", CLEANER, directory.toString(), restoration)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        return new Home(directory, cleaner);
-    }
-
-    Path directory() {
-        return directory;
+        return new WorkDirectory(directory, cleaner);
     }
 
     /** Updates the processes to kill. */
-    void tell(Collection<Long> pids) {
+    void killOnExit(Stream<Long> pids) {
+        Writer toCleaner = cleaner.outputWriter();
         try {
-            toCleaner.write(pids.stream().map(String::valueOf).collect(Collectors.joining(" ")) + "\n");
+            toCleaner.write(pids.map(String::valueOf).collect(Collectors.joining(" ")) + "\n");
             toCleaner.flush();
         } catch (IOException e) {
             throw new UncheckedIOException("the shell that cleans up has ended", e);

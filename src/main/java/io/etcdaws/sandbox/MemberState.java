@@ -1,5 +1,7 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.sandbox.aws.CloudInstance;
+
 /**
  * A member in etcd's list.
  *
@@ -7,9 +9,17 @@ package io.etcdaws.sandbox;
  * @param name the instance id; empty before the first start
  * @param address the host of its peer URL
  */
-record MemberSight(String id, String name, String address, boolean learner, boolean leader) {
+record MemberState(String id, String name, String address, boolean learner, boolean leader) {
     String role() {
         return leader ? "leader" : learner ? "learner" : name.isEmpty() ? "added" : "voter";
+    }
+
+    String nameOrAddress() {
+        return name.isEmpty() ? address : name;
+    }
+
+    boolean runsOn(CloudInstance instance) {
+        return name.isEmpty() ? address.equals(instance.address()) : name.equals(instance.id());
     }
 
     boolean isVoter() {

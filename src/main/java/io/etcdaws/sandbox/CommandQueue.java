@@ -1,0 +1,102 @@
+package io.etcdaws.sandbox;
+
+import static io.etcdaws.sandbox.SandboxException.require;
+
+import io.etcdaws.sandbox.Command.Verb;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The commands that are due: first those from the terminal and the web page, then those of a script or a story. */
+final class CommandQueue {
+    private final Queue<Command> typed = new ConcurrentLinkedQueue<>();
+    private final Queue<Command> script = new ArrayDeque<>();
+    private final Reporter reporter;
+    private final boolean interactive;
+    private Optional<Wait> waiting = Optional.empty();
+    private Instant since = Instant.EPOCH;
+
+    /** With a script file, nobody can type, and the sandbox ends with the script. */
+    CommandQueue(Reporter reporter, Optional<List<Command>> file) {
+        this.reporter = reporter;
+        this.interactive = file.isEmpty();
+        if (file.isPresent()) {
+            script.addAll(file.get());
+            script.add(Command.QUIT);
+        }
+    }
+
+    /** Ctrl-D ends the sandbox in a terminal. */
+    void listen(InputStream keyboard) {
+        CompletionStage<Void> end = Background.readLines(keyboard, line -> {
+            reporter.terminal().typed(line);
+            type(line);
+        });
+        end.whenComplete((done, failure) -> {
+            if (failure != null) {
+                reporter.refuse("cannot read the keyboard: " + failure.getMessage());
+            } else if (reporter.terminal().isLive()) {
+                typed.add(Command.QUIT);
+            }
+        });
+    }
+
+    /** Thread-safe. */
+    void type(String line) {
+        try {
+            require(interactive, "a script is running, so this is not possible: " + line);
+            Command.parse(line).ifPresent(typed::add);
+        } catch (SandboxException e) {
+            reporter.refuse(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * The next command, if one is due. Fails if a wait takes too long.
+     *
+     * @param state read after the last command
+     * @param busy whether the last command still runs; a script waits for its end
+     */
+    Optional<Command> next(SandboxState state, Instant now, boolean busy) {
+        Command command = typed.poll();
+        if (command == null) {
+            return busy ? Optional.empty() : continueScript(state, now);
+        }
+        if (command.verb() != Verb.STORY) {
+            return Optional.of(command);
+        }
+        endScript();
+        script.addAll(command.expand());
+        return Optional.empty();
+    }
+
+    private Optional<Command> continueScript(SandboxState state, Instant now) {
+        waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
+        Command next = waiting.isPresent() ? null : script.poll();
+        if (next == null || next.verb() != Verb.WAIT) {
+            return Optional.ofNullable(next);
+        }
+        // The next state shows the result of the last command.
+        waiting = Optional.of(Wait.parse(next.argument()));
+        since = now;
+        return Optional.empty();
+    }
+
+    /** Ends a story, and makes a script file fail. */
+    void failed(String why) {
+        require(interactive, why + "; the script stops");
+        reporter.refuse(why + (script.isEmpty() ? "" : "; the story ends"));
+        endScript();
+    }
+
+    private void endScript() {
+        script.clear();
+        waiting = Optional.empty();
+    }
+}

@@ -1,0 +1,59 @@
+package io.etcdaws.sandbox;
+
+import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.Watcher.EtcdStatus;
+import io.etcdaws.sandbox.aws.CloudInstance;
+import java.util.Optional;
+
+/**
+ * The state of one node.
+ *
+ * @param etcd empty if the instance does not run
+ * @param starts counts the starts of etcd-aws, each of which numbers its rounds from 1
+ */
+record NodeState(
+        CloudInstance instance,
+        Optional<EtcdState> etcd,
+        boolean isolated,
+        Optional<MemberState> member,
+        int starts,
+        NodeStatus status,
+        Optional<EtcdStatus> etcdStatus) {
+    Optional<Round> latest() {
+        return status.rounds().stream().reduce((older, newer) -> newer);
+    }
+
+    boolean etcdIs(EtcdState state) {
+        return etcd.orElse(EtcdState.DOWN) == state;
+    }
+
+    boolean isVoter() {
+        return member.filter(MemberState::isVoter).isPresent();
+    }
+
+    boolean leads() {
+        return member.filter(MemberState::leader).isPresent();
+    }
+
+    /** Whether it is a voter that can be reached. */
+    boolean serves() {
+        return !isolated && etcdIs(EtcdState.RUNS) && isVoter();
+    }
+
+    /** Whether etcd refuses writes, because a database is full. */
+    boolean isFull() {
+        return etcdStatus
+                .filter(it -> String.valueOf(it.errors()).contains("NOSPACE"))
+                .isPresent();
+    }
+
+    /** Whether the instance is gone, and the group has not noticed it yet. */
+    boolean isLost() {
+        return !instance.inService() && instance.lifecycle().equals("InService");
+    }
+
+    String name() {
+        return "node " + instance.number();
+    }
+}

@@ -1,0 +1,61 @@
+package io.etcdaws.sandbox;
+
+import io.etcdaws.view.Problem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the sandbox reads of a node's {@code /status}.
+ *
+ * @param history the newest round first
+ */
+record NodeStatus(List<Round> history, @Nullable Decision decision, List<Condition> conditions) {
+    static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of());
+
+    record Decision(
+            String why, List<String> evidence, @Nullable String wayOut) {}
+
+    record Condition(String message, String wayOut) {}
+
+    /** Identified by its number, because the reported times may change. */
+    record Round(
+            long number, String rule, String decision, String why, String result, boolean failed, boolean converged) {
+        /** The decision, or what went wrong. */
+        String what() {
+            return decision.isEmpty() ? result : decision;
+        }
+
+        /** Whether both decided the same for the same reason, even if a countdown in the text has moved. */
+        boolean decidesLike(Round other) {
+            return rule.equals(other.rule) && (why.isEmpty() ? what().equals(other.what()) : why.equals(other.why));
+        }
+    }
+
+    /** The oldest first, without those that only waited for another process. */
+    List<Round> rounds() {
+        List<Round> rounds = new ArrayList<>(history);
+        rounds.removeIf(round -> round.decision().isEmpty() && !round.failed());
+        Collections.reverse(rounds);
+        return rounds;
+    }
+
+    /** The reason, followed by the facts. These are only known of the latest round. */
+    List<String> evidence(Round round) {
+        List<String> facts = decision != null && round.equals(history.get(0)) ? decision.evidence() : List.of();
+        Stream<String> why = Stream.of(round.why()).filter(it -> !it.isEmpty());
+        return Stream.concat(why, facts.stream()).toList();
+    }
+
+    /** What needs attention. If the cluster is stuck, that includes what the last decision waits for. */
+    Stream<Problem> problems(boolean stuck) {
+        Stream<Problem> found = conditions.stream().map(it -> new Problem(it.message(), it.wayOut()));
+        Stream<Problem> waiting = Stream.ofNullable(decision)
+                .map(it -> new Problem(it.why(), Objects.toString(it.wayOut(), "")))
+                .filter(problem -> stuck && !problem.fix().isEmpty());
+        return Stream.concat(found, waiting);
+    }
+}

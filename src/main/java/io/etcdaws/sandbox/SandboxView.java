@@ -1,0 +1,137 @@
+package io.etcdaws.sandbox;
+
+import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.view.Card;
+import io.etcdaws.view.Card.Move;
+import io.etcdaws.view.Event;
+import io.etcdaws.view.Headline;
+import io.etcdaws.view.Problem;
+import io.etcdaws.view.Severity;
+import io.etcdaws.view.View;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** The state as the web page shows it. */
+final class SandboxView {
+    private static final Problem ALL_LOST = new Problem(
+            "all instances with etcd's data are gone", "restore a snapshot on one node; the others join it");
+
+    private final long run = System.currentTimeMillis();
+    private SandboxState state = SandboxState.EMPTY;
+    private Headline headline = Headline.NO_CLUSTER;
+    private Instant since = Instant.now();
+    private int voters;
+
+    synchronized void follow(SandboxState now) {
+        state = now;
+        // If no node answers, nobody knows the voters. They are still the same.
+        voters = now.members().isEmpty() ? voters : (int) now.voters();
+        boolean full = now.nodes().stream().anyMatch(NodeState::isFull);
+        Headline next = Headline.of(voters, (int) now.serving(), now.desired(), full);
+        if (!next.equals(headline)) {
+            headline = next;
+            since = Instant.now();
+        }
+    }
+
+    synchronized View view(List<Event> events) {
+        List<Card> cards = new ArrayList<>();
+        state.nodes().forEach(node -> cards.add(card(node)));
+        state.strays().forEach(stray -> cards.add(card(stray)));
+        String detail =
+                state.nodes().stream().flatMap(SandboxView::detail).findFirst().orElse("");
+        long now = System.currentTimeMillis();
+        return new View(
+                "etcd-aws sandbox", run, now, headline, since.toEpochMilli(), detail, problems(), cards, events);
+    }
+
+    /** What a node is about to do, or waits for. */
+    private static Stream<String> detail(NodeState node) {
+        return node.latest().stream()
+                .filter(round -> !round.converged() && !round.why().isEmpty())
+                .map(round -> "Now: " + node.name() + " decided to " + round.what() + ", because " + round.why());
+    }
+
+    /** Without quorum, a decision only changes if somebody helps. */
+    private List<Problem> problems() {
+        if (headline.severity() == Severity.BAD && state.inService() == 0) {
+            return List.of(ALL_LOST);
+        }
+        Stream<Problem> ofNodes = state.nodes().stream()
+                .flatMap(node -> node.status().problems(headline.severity() == Severity.BAD))
+                // There is no systemd here.
+                .filter(problem -> !problem.fix().contains("systemctl"));
+        return Stream.concat(state.nodes().stream().flatMap(SandboxView::fault), ofNodes)
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Problem> fault(NodeState node) {
+        int number = node.instance().number();
+        if (node.isolated()) {
+            return Stream.of(
+                    new Problem(node.name() + " is isolated", "choose Reconnect on its card, or type: heal " + number));
+        }
+        return node.etcd().filter(EtcdState.HANGS::equals).stream()
+                .map(it -> new Problem(
+                        "etcd on " + node.name() + " is frozen",
+                        "choose More, Resume etcd on its card, or type: resume " + number));
+    }
+
+    private Card card(NodeState node) {
+        String lifecycle = node.instance().lifecycle();
+        return new Card(
+                node.instance().id(),
+                node.name(),
+                node.instance().zone(),
+                node.member().map(MemberState::role).orElse(state.members().isEmpty() ? "unknown role" : "no member"),
+                health(node),
+                severity(node),
+                node.isLost() ? "lost" : lifecycle,
+                node.isLost() ? Move.LEAVING : Move.of(lifecycle),
+                facts(node));
+    }
+
+    private static Card card(MemberState stray) {
+        String health = "its instance is gone";
+        return new Card(stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
+    }
+
+    private String health(NodeState node) {
+        if (node.isolated()) {
+            return "isolated";
+        }
+        return switch (node.etcd().orElse(EtcdState.DOWN)) {
+            case RUNS -> hasLostQuorum() ? "has no quorum" : node.isFull() ? "refuses writes" : "healthy";
+            case HANGS -> "does not answer";
+            case DOWN -> "etcd is not running";
+        };
+    }
+
+    private Severity severity(NodeState node) {
+        boolean mayVote = state.members().isEmpty() ? voters > 0 : node.isVoter();
+        if (node.serves()) {
+            return hasLostQuorum() ? Severity.BUSY : Severity.GOOD;
+        }
+        return mayVote ? Severity.BAD : Severity.BUSY;
+    }
+
+    private boolean hasLostQuorum() {
+        return voters > 0 && !state.hasQuorum();
+    }
+
+    private static Map<String, String> facts(NodeState node) {
+        Map<String, String> facts = new LinkedHashMap<>();
+        facts.put("Address", node.instance().address());
+        node.etcdStatus().ifPresent(etcd -> {
+            facts.put("etcd", etcd.version());
+            facts.put("Database", Card.size(etcd.dbSize(), OptionalLong.of(Machine.QUOTA_BYTES)));
+        });
+        return facts;
+    }
+}

@@ -1,0 +1,76 @@
+package io.etcdaws.sandbox;
+
+import static io.etcdaws.sandbox.Fixtures.converged;
+import static io.etcdaws.sandbox.Fixtures.failure;
+import static io.etcdaws.sandbox.Fixtures.reporter;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.sandbox.Command.Verb;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CommandQueueTest {
+    private CommandQueue queue = new CommandQueue(reporter(), Optional.empty());
+
+    @Test
+    void readsCommandsAndQuitsAtTheEndOfInput() {
+        queue.listen(new ByteArrayInputStream("explode\nadd\n".getBytes(StandardCharsets.UTF_8)));
+        await().until(() -> next(converged(), 0), Command.parse("add")::equals);
+        await().until(() -> next(converged(), 0), Command.parse("quit")::equals);
+    }
+
+    @Test
+    void goesThroughAStoryUntilACommandOfItFails() {
+        queue.type("story replace");
+        assertEquals(Optional.empty(), next(converged(), 0));
+        assertEquals(Verb.SAY, next(converged(), 1).orElseThrow().verb());
+        assertEquals(Optional.empty(), queue.next(converged(), Instant.EPOCH, true), "the last command still runs");
+        assertEquals(Command.parse("terminate leader"), next(converged(), 2));
+        queue.failed("no node leads");
+        assertEquals(Optional.empty(), next(converged(), 3));
+        assertEquals(Optional.empty(), next(converged(), 4));
+    }
+
+    @Test
+    void continuesWhenTheClusterIsConvergedAndEndsAfterTheLastCommand() {
+        runScript("wait voters 3 60s", "add");
+        assertEquals(Optional.empty(), next(converged(), 0), "seen before the wait began");
+        assertEquals(Optional.empty(), next(SandboxState.EMPTY, 59));
+        assertEquals(Command.parse("add"), next(converged(), 60));
+        assertEquals(Command.parse("quit"), next(converged(), 61));
+    }
+
+    @Test
+    void failsAWaitThatTakesTooLong() {
+        runScript("wait voters 5 60s");
+        next(converged(), 0);
+        assertEquals("not converged with 5 voters after 60 s", failure(() -> next(converged(), 60)));
+    }
+
+    @Test
+    void endsAScriptIfACommandCannotBeCarriedOut() {
+        runScript();
+        assertEquals("no such node; the script stops", failure(() -> queue.failed("no such node")));
+    }
+
+    @Test
+    void pauses() {
+        runScript("wait 5s", "refresh");
+        assertEquals(Optional.empty(), next(SandboxState.EMPTY, 0));
+        assertEquals(Optional.empty(), next(SandboxState.EMPTY, 4));
+        assertEquals(Command.parse("refresh"), next(SandboxState.EMPTY, 5));
+    }
+
+    private void runScript(String... lines) {
+        queue = new CommandQueue(reporter(), Optional.of(Command.parseScript(List.of(lines))));
+    }
+
+    private Optional<Command> next(SandboxState state, long second) {
+        return queue.next(state, Instant.ofEpochSecond(second), false);
+    }
+}
