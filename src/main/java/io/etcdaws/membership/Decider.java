@@ -111,13 +111,12 @@ public final class Decider {
     }
 
     private WritePeersFile fileOfMember(Member own, ClusterView view) {
+        String why = observation.ownEtcdHangs()
+                ? "this node is a member of the cluster, but its etcd does not answer"
+                : "this node is a member of the cluster, so etcd continues with its data";
         return new WritePeersFile(
                 InitialClusters.toFormAgain(view, observation, policy),
-                Rule.CONTINUE_AS_MEMBER.because(
-                        observation.ownEtcdHangs()
-                                ? "this node is a member of the cluster, but its etcd does not answer"
-                                : "this node is a member of the cluster, so etcd continues with its data",
-                        "listed as " + own.details()));
+                Rule.CONTINUE_AS_MEMBER.because(why, "listed as " + own.details()));
     }
 
     private Decision replaceLostDisk(Member own, ClusterView view) {
@@ -141,13 +140,12 @@ public final class Decider {
                     "start the other members first",
                     Rule.REPLACE_LOST_DISK.because(lost, guard.get()));
         }
+        String why = lost + ". The old member must be removed first, because a member must never return without"
+                + " its votes";
         return new ChangeMembership(
                 new Remove(own),
                 view,
-                Rule.REPLACE_LOST_DISK.because(
-                        lost + ". The old member must be removed first, because a member must never return without"
-                                + " its votes",
-                        "etcd.data-dir is configured and contains no member"));
+                Rule.REPLACE_LOST_DISK.because(why, "etcd.data-dir is configured and contains no member"));
     }
 
     private Decision startAsAddedMember(Member own, ClusterView view) {
@@ -159,35 +157,33 @@ public final class Decider {
         PeerState here = observation.peers().getOrDefault(observation.self().address(), new NotServing());
         List<String> evidence = List.of("listed as " + own.details(), here.describe());
         if (ClusterFinder.waitsFor(here).filter(id -> !id.equals(view.id())).isPresent()) {
+            String why = "the cluster lists this node, but the etcd that runs here belongs to another cluster";
             return Optional.of(Wait.untilSafe(
                     "etcd on this node to stop",
                     "stop etcd on this node, move its data directory away, and start it again",
-                    Rule.START_AS_ADDED_MEMBER.because(
-                            "the cluster lists this node, but the etcd that runs here belongs to another cluster",
-                            evidence)));
+                    Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
         boolean fileAndData = observation.continuity().settled()
                 && observation.dataDirectory().holdsData();
         if (fileAndData && here instanceof NotServing) {
+            String why = "the peers file is in place, but etcd does not run; its data may belong to a removed"
+                    + " member or another cluster";
             return Optional.of(Wait.untilSafe(
                     "etcd to start on this node",
                     "start etcd. If it keeps failing, move its data directory away and start it again",
-                    Rule.START_AS_ADDED_MEMBER.because(
-                            "the peers file is in place, but etcd does not run; its data may belong to a removed"
-                                    + " member or another cluster",
-                            evidence)));
+                    Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
         return Optional.empty();
     }
 
     private Decision writeFileToJoin(Member own, ClusterView view) {
         if (!hasVersion(view)) {
+            String why = "etcd cannot join a cluster before that";
             return Wait.untilSafe(
                     "cluster " + view.id() + " to report its version",
                     "start the other members that have its data. If you restore a snapshot, do so on one node only;"
                             + " the others then join",
-                    Rule.START_AS_ADDED_MEMBER.because(
-                            "etcd cannot join a cluster before that", "listed as " + own.details()));
+                    Rule.START_AS_ADDED_MEMBER.because(why, "listed as " + own.details()));
         }
         return waitForOutdatedMember(own, view)
                 .orElseGet(() -> new WritePeersFile(
@@ -235,11 +231,11 @@ public final class Decider {
         boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
         if (own.isPresent() && mayHoldData) {
             // The old file may say `new`, and members that lost their data could form a second cluster with it.
+            String why = "this node is a member of a cluster that has no quorum until more members start";
             return new WritePeersFile(
                     InitialClusters.toJoin(view, observation),
                     Rule.START_WITH_OWN_DATA.because(
-                            "this node is a member of a cluster that has no quorum until more members start",
-                            "listed as " + own.get().details()));
+                            why, "listed as " + own.get().details()));
         }
         return waitForQuorum(view, own);
     }
@@ -248,11 +244,9 @@ public final class Decider {
         boolean unseenData = own.isPresent() && observation.dataDirectory().isUnknown();
         String wayOut = "start enough of its members. If they are gone for good, restore a snapshot into a new cluster"
                 + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
+        String why = "cluster " + view.id() + " has no quorum, so no node can join it";
         return Wait.untilSafe(
-                "the cluster to regain quorum",
-                wayOut,
-                Rule.WAIT_FOR_QUORUM.because(
-                        "cluster " + view.id() + " has no quorum, so no node can join it", Describe.members(view)));
+                "the cluster to regain quorum", wayOut, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
     }
 
     private Decision waitForReliableList(ClusterId cluster) {

@@ -150,13 +150,10 @@ final class Forming {
         }
         ClusterMark mark = before.orElseGet(() -> ClusterMark.parse(old.get())).formingInstead(id, old.get());
         Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get());
-        return Optional.of(
-                observation.continuity().markRefused()
-                        ? new Refuse(
-                                "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
-                                        + " group's tag (group.cluster-tag) to \"" + mark + "\"",
-                                reason)
-                        : new WriteMark(mark, reason));
+        String wayOut = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
+                + " group's tag (group.cluster-tag) to \"" + mark + "\"";
+        boolean refused = observation.continuity().markRefused();
+        return Optional.of(refused ? new Refuse(wayOut, reason) : new WriteMark(mark, reason));
     }
 
     /** Starts etcd if the node may have data that is not visible. */
@@ -165,14 +162,15 @@ final class Forming {
                 || observation.continuity().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
-        return observation.peersFilePresent() && observation.dataDirectory().isUnknown() && (hadCluster || leaves)
-                ? Optional.of(Restart.decide(
-                        hadCluster
-                                ? "it was a member before, and its group has had a cluster"
-                                : "this instance is terminating, and may have data that is needed",
-                        observation,
-                        policy))
-                : Optional.empty();
+        boolean mayHaveData =
+                observation.peersFilePresent() && observation.dataDirectory().isUnknown();
+        if (!mayHaveData || !(hadCluster || leaves)) {
+            return Optional.empty();
+        }
+        String why = hadCluster
+                ? "it was a member before, and its group has had a cluster"
+                : "this instance is terminating, and may have data that is needed";
+        return Optional.of(Restart.decide(why, observation, policy));
     }
 
     private Decision awaitMember(String cluster, String evidence) {
@@ -214,13 +212,11 @@ final class Forming {
         List<String> evidence = new ArrayList<>(rejecting);
         evidence.addAll(unclear);
         Reason reason = RULE.because("a node that does not answer may have the cluster's data", evidence);
-        return Optional.of(
-                rejecting.isEmpty()
-                        ? Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason)
-                        : Wait.untilSafe(
-                                "a readable answer: " + String.join("; ", evidence),
-                                "correct etcd.tls.*, etcd.client-scheme, etcd.username or etcd.api here, or etcd there",
-                                reason));
+        if (rejecting.isEmpty()) {
+            return Optional.of(Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason));
+        }
+        String wayOut = "correct etcd.tls.*, etcd.client-scheme, etcd.username or etcd.api here, or etcd there";
+        return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), wayOut, reason));
     }
 
     /**
@@ -232,14 +228,14 @@ final class Forming {
                 .filter(Instance::isLeaving)
                 .map(Describe::instance)
                 .toList();
-        return leaving.isEmpty() || predecessor().isPresent()
-                ? Optional.empty()
-                : Optional.of(Wait.untilSafe(
-                        "instances to be terminated: " + String.join(", ", leaving),
-                        "if etcd never ran in this group, terminate them in EC2",
-                        RULE.because(
-                                "an instance that is leaving may have the data of a cluster that formed shortly before",
-                                leaving)));
+        if (leaving.isEmpty() || predecessor().isPresent()) {
+            return Optional.empty();
+        }
+        String why = "an instance that is leaving may have the data of a cluster that formed shortly before";
+        return Optional.of(Wait.untilSafe(
+                "instances to be terminated: " + String.join(", ", leaving),
+                "if etcd never ran in this group, terminate them in EC2",
+                RULE.because(why, leaving)));
     }
 
     private Optional<Decision> waitForCompleteGroup() {
@@ -254,18 +250,18 @@ final class Forming {
         boolean mostForLong =
                 2 * expected.size() > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
         if (expected.size() < desired && !mostForLong) {
+            String why = "a new cluster needs all instances, or more than half of them if nothing changes for "
+                    + Describe.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
                     "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
-                    RULE.because(
-                            "a new cluster needs all instances, or more than half of them if nothing changes for "
-                                    + Describe.duration(WITHOUT_THE_MISSING),
-                            evidence)));
+                    RULE.because(why, evidence)));
         }
-        return expected.stream().allMatch(instance -> instance.address().isPresent())
-                ? Optional.empty()
-                : Optional.of(Wait.forOthers(
-                        "every instance of the group to have an address",
-                        RULE.because("the initial cluster must list every instance of the group", evidence)));
+        if (expected.stream().allMatch(instance -> instance.address().isPresent())) {
+            return Optional.empty();
+        }
+        return Optional.of(Wait.forOthers(
+                "every instance of the group to have an address",
+                RULE.because("the initial cluster must list every instance of the group", evidence)));
     }
 
     private Optional<Decision> waitForAddresses() {
@@ -275,25 +271,26 @@ final class Forming {
                 .filter(instance -> instance.id().equals(self.id()))
                 .allMatch(instance -> instance.address().equals(Optional.of(self.address())));
         boolean distinct = expected.stream().map(Instance::address).distinct().count() == expected.size();
-        return agreed && distinct
-                ? Optional.empty()
-                : Optional.of(Wait.untilSafe(
-                        "every instance to have its own address",
-                        "compare this node's address " + self.address() + " with the ones that EC2 reports",
-                        RULE.because(
-                                "nodes that see different addresses would form different clusters",
-                                expected.stream().map(Describe::instance).toList())));
+        if (agreed && distinct) {
+            return Optional.empty();
+        }
+        String why = "nodes that see different addresses would form different clusters";
+        return Optional.of(Wait.untilSafe(
+                "every instance to have its own address",
+                "compare this node's address " + self.address() + " with the ones that EC2 reports",
+                RULE.because(why, expected.stream().map(Describe::instance).toList())));
     }
 
     private Optional<Decision> waitForStableGroup() {
         boolean stable =
                 observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;
-        return stable
-                ? Optional.empty()
-                : Optional.of(Wait.forTime(
-                        "the group to stay unchanged for " + Describe.duration(policy.stableMargin()) + " ("
-                                + Describe.duration(observation.groupStableFor()) + " so far)",
-                        RULE.because("all nodes must see the same group before they form a cluster")));
+        if (stable) {
+            return Optional.empty();
+        }
+        return Optional.of(Wait.forTime(
+                "the group to stay unchanged for " + Describe.duration(policy.stableMargin()) + " ("
+                        + Describe.duration(observation.groupStableFor()) + " so far)",
+                RULE.because("all nodes must see the same group before they form a cluster")));
     }
 
     private Decision form() {
@@ -301,12 +298,10 @@ final class Forming {
                 .map(instance -> Describe.instance(instance) + " "
                         + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
-        return new WritePeersFile(
-                InitialClusters.toForm(observation, policy, predecessor()),
-                RULE.because(
-                        predecessor()
-                                .map(old -> "no etcd runs in the group, and --force-new-cluster gave up cluster " + old)
-                                .orElse("no etcd runs in the group, and it has never had a cluster"),
-                        evidence));
+        Optional<String> old = predecessor();
+        String history =
+                old.map(id -> "--force-new-cluster gave up cluster " + id).orElse("it has never had a cluster");
+        Reason reason = RULE.because("no etcd runs in the group, and " + history, evidence);
+        return new WritePeersFile(InitialClusters.toForm(observation, policy, old), reason);
     }
 }

@@ -68,27 +68,27 @@ final class Joining {
 
     private Optional<Decision> waitForOwnEtcd() {
         PeerState here = observation.ownEtcd();
-        return here instanceof NotServing || here.equals(Silent.NOT_ASKED)
-                ? Optional.empty()
-                : Optional.of(Wait.untilSafe(
-                        "etcd on this node to stop",
-                        "stop etcd on this node, move its data directory away, and start it again",
-                        Rule.JOIN_CLUSTER.because(
-                                "the cluster does not list this node, but another etcd already runs here",
-                                here.describe())));
+        if (here instanceof NotServing || here.equals(Silent.NOT_ASKED)) {
+            return Optional.empty();
+        }
+        String why = "the cluster does not list this node, but another etcd already runs here";
+        return Optional.of(Wait.untilSafe(
+                "etcd on this node to stop",
+                "stop etcd on this node, move its data directory away, and start it again",
+                Rule.JOIN_CLUSTER.because(why, here.describe())));
     }
 
     /** The cluster with quorum may have been started by mistake. */
     private Optional<Decision> waitForOneCluster() {
         Set<ClusterId> clusters = ClusterFinder.clustersOfTheGroup(observation);
-        return clusters.stream().allMatch(view.id()::equals)
-                ? Optional.empty()
-                : Optional.of(Wait.untilSafe(
-                        "one cluster with quorum",
-                        Found.WAY_OUT_OF_SEVERAL,
-                        Rule.SEVERAL_CLUSTERS.because(
-                                "cluster " + view.id() + " serves, but the group also has members of another cluster",
-                                Describe.peers(observation))));
+        if (clusters.stream().allMatch(view.id()::equals)) {
+            return Optional.empty();
+        }
+        String why = "cluster " + view.id() + " serves, but the group also has members of another cluster";
+        return Optional.of(Wait.untilSafe(
+                "one cluster with quorum",
+                Found.WAY_OUT_OF_SEVERAL,
+                Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
     }
 
     /** AWS's answer may lack the instances of the marked cluster. */
@@ -109,12 +109,11 @@ final class Joining {
         for (Member member : view.members()) {
             Verdict verdict = Removal.judge(member, view, observation, policy);
             if (verdict instanceof Removable removable) {
+                String why = removable.why() + ", and this node cannot join while the member is listed";
                 return Optional.of(new ChangeMembership(
                         new Remove(member, removable.mayBeCutOff()),
                         view,
-                        Rule.REMOVE_DEAD_MEMBER.because(
-                                removable.why() + ", and this node cannot join while the member is listed",
-                                removable.evidence())));
+                        Rule.REMOVE_DEAD_MEMBER.because(why, removable.evidence())));
             }
             if (verdict instanceof NotYet notYet) {
                 pending.add(notYet);

@@ -131,13 +131,11 @@ public final class Leaving {
         if (mayHoldData() && mayStart && !observation.continuity().settled()) {
             return Restart.decide("this instance is terminating, but a quorum may need its data", observation, policy);
         }
-        return hold(
-                "a cluster with quorum",
-                reason(
-                        found.isSeveral()
-                                ? "the group has members of more than one cluster: " + found.ids()
-                                        + ". The data on this node may be needed"
-                                : "no cluster with quorum answers, so the data on this node may be needed"));
+        String why = found.isSeveral()
+                ? "the group has members of more than one cluster: " + found.ids()
+                        + ". The data on this node may be needed"
+                : "no cluster with quorum answers, so the data on this node may be needed";
+        return hold("a cluster with quorum", why);
     }
 
     private boolean isNoMember(Found found) {
@@ -173,25 +171,20 @@ public final class Leaving {
     private Decision leave(Member own, ClusterView view) {
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isEmpty()) {
+            String needed = "this instance is terminating, but its vote is needed until its replacement has one";
             return isReplaced(own, view)
                     ? removeOwnMember(own, view, "this instance is terminating")
-                    : hold(
-                            "its replacement to become a voter",
-                            reason("this instance is terminating, but its vote is needed until its replacement has"
-                                    + " one"));
+                    : hold("its replacement to become a voter", needed);
         }
         // A terminating node would only transfer it back.
         Predicate<Member> stays =
                 voter -> observation.instanceOf(voter).stream().allMatch(Instance::expected);
-        return chooseNextLeader(own, view, stays)
-                .<Decision>map(next -> new TransferLeadership(
-                        next,
-                        view,
-                        reason("this instance is terminating and its member is the leader, but it cannot leave: "
-                                + guard.get())))
-                .orElseGet(() -> hold(
-                        "more healthy voters",
-                        reason("this instance is terminating, but its member cannot leave: " + guard.get())));
+        Optional<Member> next = chooseNextLeader(own, view, stays);
+        if (next.isPresent()) {
+            String why = "this instance is terminating and its member is the leader, but it cannot leave: ";
+            return new TransferLeadership(next.get(), view, reason(why + guard.get()));
+        }
+        return hold("more healthy voters", "this instance is terminating, but its member cannot leave: " + guard.get());
     }
 
     /** Whether the vote of this node is no longer needed. */
@@ -262,8 +255,8 @@ public final class Leaving {
                 : Wait.forOthers("EC2 to terminate this instance", reason(why));
     }
 
-    private Decision hold(String waitingFor, Reason reason) {
-        return waitAndExtendHook(waitingFor, WAY_OUT, reason, observation, policy);
+    private Decision hold(String waitingFor, String why) {
+        return waitAndExtendHook(waitingFor, WAY_OUT, reason(why), observation, policy);
     }
 
     /** Waits, and delays the termination of this instance meanwhile if a hook allows that. */

@@ -50,17 +50,14 @@ final class OldData {
             return Optional.of(setAside(observation, policy, reason(why)));
         }
         String waitingFor = "cluster " + mark.get().cluster() + " to serve";
-        boolean returned = mark.get().forming() && serving.equals(Optional.of(own.cluster()));
-        return Optional.of(
-                returned
-                        ? Wait.untilSafe(
-                                waitingFor,
-                                "to keep the old cluster, remove --force-new-cluster and set the group's tag (group.cluster-tag) to "
-                                        + own.cluster()
-                                        + ". To give it up, stop etcd on all its members and move their member"
-                                        + " directories away",
-                                reason(why + ". But it serves again, so its replacement cannot form"))
-                        : Wait.forOthers(waitingFor, reason(why)));
+        if (mark.get().forming() && serving.equals(Optional.of(own.cluster()))) {
+            String wayOut = "to keep the old cluster, remove --force-new-cluster and set the group's tag"
+                    + " (group.cluster-tag) to " + own.cluster()
+                    + ". To give it up, stop etcd on all its members and move their member directories away";
+            Reason reason = reason(why + ". But it serves again, so its replacement cannot form");
+            return Optional.of(Wait.untilSafe(waitingFor, wayOut, reason));
+        }
+        return Optional.of(Wait.forOthers(waitingFor, reason(why)));
     }
 
     /** Whether the replacement is forming and may need the vote of this node. */

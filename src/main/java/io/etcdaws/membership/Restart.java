@@ -43,12 +43,11 @@ public final class Restart {
             return copied;
         }
         if (isGivenUp(known.data(), policy) && known.mark().isEmpty()) {
+            String why = "--force-new-cluster names the cluster of this node's data, and without the group's tag"
+                    + " it is unknown whether that cluster was replaced";
             return Optional.of(new Refuse(
                     "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
-                    Rule.START_WITH_OWN_DATA.because(
-                            "--force-new-cluster names the cluster of this node's data, and without the group's tag"
-                                    + " it is unknown whether that cluster was replaced",
-                            Describe.ownData(known.data()))));
+                    Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
         }
         boolean mayBeReplaced = known.mark().stream().anyMatch(mark -> mayBeReplaced(known.data(), mark));
         if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced) {
@@ -67,15 +66,15 @@ public final class Restart {
     }
 
     static Optional<Decision> refuseDataWithoutLog(DataDirectory data) {
-        return data.content() != DataDirectory.Content.WITHOUT_LOG
-                ? Optional.empty()
-                : Optional.of(
-                        new Refuse(
-                                "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
-                                        + " mount it. If the log is lost, move etcd's member directory away; the node then"
-                                        + " joins as a new member",
-                                Rule.START_WITH_OWN_DATA.because(
-                                        "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
+        if (data.content() != DataDirectory.Content.WITHOUT_LOG) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refuse(
+                "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
+                        + " mount it. If the log is lost, move etcd's member directory away; the node then"
+                        + " joins as a new member",
+                Rule.START_WITH_OWN_DATA.because(
+                        "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
     }
 
     private static boolean mayBeReplaced(DataDirectory data, ClusterMark mark) {
@@ -162,12 +161,9 @@ public final class Restart {
     }
 
     private static Decision refuseCopyFrom(String origin, DataDirectory data) {
-        return new Refuse(
-                wayOutOfCopy(origin),
-                Rule.REFUSE_COPIED_DATA.because(
-                        "the data on this node was copied from " + origin
-                                + ", and two members with the same id would lose acknowledged writes",
-                        Describe.ownData(data)));
+        String why = "the data on this node was copied from " + origin
+                + ", and two members with the same id would lose acknowledged writes";
+        return new Refuse(wayOutOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
     }
 
     static Decision decide(String why, Observation observation, Policy policy) {

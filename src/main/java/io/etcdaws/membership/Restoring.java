@@ -67,17 +67,15 @@ public final class Restoring {
 
     private static Decision cancel(ClusterMark mark, Found found, Observation observation) {
         InstanceId restores = mark.restore().orElseThrow().on();
-        return cancelled(mark, found)
-                .<Decision>map(before -> new WriteMark(
-                        before,
-                        reason(
-                                "cluster " + before.cluster() + " serves with quorum, which " + restores
-                                        + " does not see: its restore is cancelled",
-                                observation)))
-                .orElseGet(() -> Wait.untilSafe(
-                        "only the restored cluster, or the one before it, to serve",
-                        Found.WAY_OUT_OF_SEVERAL,
-                        reason("another cluster serves, which " + restores + " may not see", observation)));
+        Optional<ClusterMark> before = cancelled(mark, found);
+        if (before.isPresent()) {
+            String why = "cluster " + before.get().cluster() + " serves with quorum, which " + restores
+                    + " does not see: its restore is cancelled";
+            return new WriteMark(before.get(), reason(why, observation));
+        }
+        Reason reason = reason("another cluster serves, which " + restores + " may not see", observation);
+        return Wait.untilSafe(
+                "only the restored cluster, or the one before it, to serve", Found.WAY_OUT_OF_SEVERAL, reason);
     }
 
     /**
@@ -121,14 +119,12 @@ public final class Restoring {
             return Optional.empty(); // It has nothing left to do here.
         }
         String restored = "cluster " + mark.cluster() + " to serve";
-        return Optional.of(
-                observation.group().mayReturn(restore.on())
-                        ? Wait.forOthers(restored, reason)
-                        : Wait.untilSafe(
-                                restored,
-                                restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
-                                        + " etcd-aws snapshot restore latest",
-                                reason));
+        if (observation.group().mayReturn(restore.on())) {
+            return Optional.of(Wait.forOthers(restored, reason));
+        }
+        String wayOut = restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
+                + " etcd-aws snapshot restore latest";
+        return Optional.of(Wait.untilSafe(restored, wayOut, reason));
     }
 
     private static Reason reason(String why, Observation observation) {

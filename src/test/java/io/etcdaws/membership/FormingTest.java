@@ -15,6 +15,7 @@ class FormingTest {
         "PT5S, PT1H, 2, write new",
         "PT4.999S, PT0S, 2, wait for time",
         "PT3S, PT2S, 2, wait for time",
+        // A single answer may be stale.
         "PT0S, PT10S, 1, wait for time",
         "PT10S, PT0S, 1, wait for time"
     })
