@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Models an auto scaling group and its EC2 instances. The group launches and terminates instances to reach its desired
@@ -43,7 +44,10 @@ final class AwsModel {
     private final Deque<Moment> history = new ArrayDeque<>();
     private int launched;
     int desired;
-    private boolean suspended;
+
+    /** A suspended group neither launches nor terminates instances. */
+    boolean suspended;
+
     Optional<ClusterMark> mark = Optional.empty();
 
     AwsModel(Simulation world) {
@@ -52,15 +56,18 @@ final class AwsModel {
 
     /** Sets the desired capacity and starts maintaining it. */
     void begin(int wanted) {
-        desired = wanted;
-        changed();
-        lookAfter();
+        setDesired(wanted);
+        maintainCapacity();
     }
 
     // Queries.
 
     List<SimulatedInstance> machines() {
         return List.copyOf(machines.values());
+    }
+
+    Stream<SimulatedInstance> inGroup() {
+        return machines.values().stream().filter(machine -> machine.inGroup);
     }
 
     Group group() {
@@ -71,21 +78,20 @@ final class AwsModel {
     Group group(long millisAgo) {
         Group found = history.getFirst().group();
         for (Moment moment : history) {
-            if (moment.at() > world.time.now() - millisAgo) {
-                break;
+            if (moment.at() <= world.time.now() - millisAgo) {
+                found = moment.group();
             }
-            found = moment.group();
         }
         return found;
     }
 
     /** Whether the condition has held throughout the last {@code millis}. False if the history is shorter. */
-    boolean everySince(long millis, Predicate<Group> so) {
+    boolean heldFor(long millis, Predicate<Group> condition) {
         long since = world.time.now() - millis;
         Iterator<Moment> latestFirst = history.descendingIterator();
         while (latestFirst.hasNext()) {
             Moment moment = latestFirst.next();
-            if (!so.test(moment.group())) {
+            if (!condition.test(moment.group())) {
                 return false;
             }
             if (moment.at() <= since) {
@@ -108,6 +114,14 @@ final class AwsModel {
         return Optional.empty();
     }
 
+    boolean isMarked(Predicate<ClusterMark> which) {
+        return mark.filter(which).isPresent();
+    }
+
+    boolean wasMarkedFor(long millis, Predicate<ClusterMark> which) {
+        return heldFor(millis, group -> group.clusterMark().filter(which).isPresent());
+    }
+
     /** Whether the group's mark says that the operator gave that cluster up. */
     boolean isGivenUp(ClusterId cluster) {
         return mark.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
@@ -115,14 +129,9 @@ final class AwsModel {
 
     // Actions of operators and AWS.
 
-    void want(int capacity) {
+    void setDesired(int capacity) {
         desired = capacity;
         changed();
-    }
-
-    /** A suspended group neither launches nor terminates instances. */
-    void suspend(boolean whether) {
-        suspended = whether;
     }
 
     void mark(String cluster) {
@@ -176,12 +185,12 @@ final class AwsModel {
 
     /** Takes a machine out of service, as scaling in, rebalancing and instance refresh do. */
     void retire(SimulatedInstance machine) {
-        if (!machine.inGroup || isLeaving(machine)) {
+        if (!machine.inGroup || machine.isLeaving()) {
             return;
         }
         if (world.plan.has(Option.HOOKS) && machine.runs()) {
             machine.notice = Optional.of(new Notice(Notice.Kind.TERMINATING, "target lifecycle state is Terminated"));
-            wait(machine, "Terminating:Wait");
+            enterHook(machine, "Terminating:Wait");
         } else {
             proceed(machine);
         }
@@ -201,7 +210,7 @@ final class AwsModel {
         boolean waits = waitsAt(machine, transition);
         if (waits) {
             Objects.requireNonNull(machine.hookTimeout).cancel();
-            goOn(machine);
+            leaveHook(machine);
         }
         return waits;
     }
@@ -210,7 +219,7 @@ final class AwsModel {
         boolean waits = waitsAt(machine, transition);
         if (waits && world.time.now() - machine.waitsSince < HOOK_TIMEOUT * MOST_TIMEOUTS) {
             Objects.requireNonNull(machine.hookTimeout).cancel();
-            waitLonger(machine);
+            extendHook(machine);
         }
         return waits;
     }
@@ -219,27 +228,27 @@ final class AwsModel {
         return machine.inGroup && new LifecycleState(machine.lifecycle).waitsAt(transition);
     }
 
-    private void wait(SimulatedInstance machine, String lifecycle) {
+    private void enterHook(SimulatedInstance machine, String lifecycle) {
         move(machine, lifecycle);
         machine.waitsSince = world.time.now();
-        waitLonger(machine);
+        extendHook(machine);
     }
 
-    private void waitLonger(SimulatedInstance machine) {
+    private void extendHook(SimulatedInstance machine) {
         String lifecycle = machine.lifecycle;
         machine.hookTimeout = world.time.after(HOOK_TIMEOUT, () -> {
             if (machine.lifecycle.equals(lifecycle)) {
                 if (waitsAt(machine, Transition.TERMINATING)) {
                     world.each(invariant -> invariant.expires(machine));
                 }
-                goOn(machine);
+                leaveHook(machine);
             }
         });
     }
 
     /** Continues after a hook. */
-    private void goOn(SimulatedInstance machine) {
-        if (isLeaving(machine)) {
+    private void leaveHook(SimulatedInstance machine) {
+        if (machine.isLeaving()) {
             proceed(machine);
         } else {
             move(machine, "InService");
@@ -253,12 +262,12 @@ final class AwsModel {
 
     // Automatic actions of the group.
 
-    private void lookAfter() {
+    private void maintainCapacity() {
         if (!suspended) {
             replaceEnded();
             scale();
         }
-        world.time.after(LOOK_EVERY / 2 + world.random.nextLong(LOOK_EVERY), this::lookAfter);
+        world.time.after(LOOK_EVERY / 2 + world.random.nextLong(LOOK_EVERY), this::maintainCapacity);
     }
 
     private void replaceEnded() {
@@ -281,13 +290,9 @@ final class AwsModel {
 
     /** The instances that count toward the desired capacity. */
     private List<SimulatedInstance> serving() {
-        return machines.values().stream()
-                .filter(machine -> machine.inGroup && !isLeaving(machine) && !machine.lifecycle.equals("Standby"))
+        return inGroup()
+                .filter(machine -> !machine.isLeaving() && !machine.lifecycle.equals("Standby"))
                 .toList();
-    }
-
-    private static boolean isLeaving(SimulatedInstance machine) {
-        return machine.lifecycle.startsWith("Terminating");
     }
 
     void launch() {
@@ -313,7 +318,7 @@ final class AwsModel {
         }
         machine.state = InstanceState.RUNNING;
         if (world.plan.has(Option.HOOKS)) {
-            wait(machine, "Pending:Wait");
+            enterHook(machine, "Pending:Wait");
         } else {
             move(machine, "InService");
         }
@@ -330,8 +335,7 @@ final class AwsModel {
 
     private void changed() {
         world.changed();
-        List<Instance> instances = machines.values().stream()
-                .filter(machine -> machine.inGroup)
+        List<Instance> instances = inGroup()
                 .map(machine -> instance(machine, Optional.of(new LifecycleState(machine.lifecycle))))
                 .toList();
         history.add(new Moment(world.time.now(), new Group("etcd", desired, instances, mark)));
@@ -342,12 +346,7 @@ final class AwsModel {
 
     /** An instance as EC2 and Auto Scaling describe it. */
     static Instance instance(SimulatedInstance machine, Optional<LifecycleState> lifecycle) {
-        return new Instance(
-                machine.id,
-                lifecycle,
-                machine.state,
-                machine.state.terminal() ? Optional.empty() : Optional.of(machine.address),
-                Set.of(),
-                machine.zone);
+        Optional<Address> address = machine.state.terminal() ? Optional.empty() : Optional.of(machine.address);
+        return new Instance(machine.id, lifecycle, machine.state, address, Set.of(), machine.zone);
     }
 }

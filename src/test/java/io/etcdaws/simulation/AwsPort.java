@@ -28,6 +28,8 @@ import java.util.stream.Collectors;
 
 /** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
 final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
+    private static final String DESCRIBE = "autoscaling:DescribeAutoScalingGroups";
+
     private final Simulation world;
     private final Program program;
 
@@ -48,12 +50,12 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
 
     @Override
     public CompletionStage<Group> scan(Node node) {
-        return call("autoscaling:DescribeAutoScalingGroups", () -> see(node), true);
+        return call(DESCRIBE, () -> see(node), true);
     }
 
     @Override
     public CompletionStage<Group> glance(Node node) {
-        return call("autoscaling:DescribeAutoScalingGroups", () -> withoutInstances(see(node)), true);
+        return call(DESCRIBE, () -> withoutInstances(see(node)), true);
     }
 
     private static Group withoutInstances(Group told) {
@@ -74,17 +76,13 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
 
     @Override
     public CompletionStage<Optional<Group>> rescan(Node node, Group known) {
-        return call(
-                "autoscaling:DescribeAutoScalingGroups",
-                () -> {
-                    Group told = told();
-                    boolean same = ids(told).equals(ids(known))
-                            && told.find(node.id()).isPresent()
-                            && known.instances().stream()
-                                    .allMatch(instance -> instance.state() == InstanceState.RUNNING);
-                    return same ? Optional.of(told) : Optional.empty();
-                },
-                true);
+        return call(DESCRIBE, () -> Optional.of(told()).filter(told -> isSame(told, known, node)), true);
+    }
+
+    private static boolean isSame(Group told, Group known, Node node) {
+        return ids(told).equals(ids(known))
+                && told.find(node.id()).isPresent()
+                && known.instances().stream().allMatch(instance -> instance.state() == InstanceState.RUNNING);
     }
 
     private static Set<InstanceId> ids(Group group) {
@@ -157,22 +155,15 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
         world.time.after(there, () -> {
             try {
                 T value = question.get();
-                reply(back, () -> {
-                    if (fails) {
-                        answer.completeExceptionally(AwsFailures.passing(action));
-                    } else {
-                        answer.complete(value);
-                    }
-                });
+                if (fails) {
+                    throw AwsFailures.passing(action);
+                }
+                program.deliverAfter(back, () -> answer.complete(value));
             } catch (AwsFailure failure) {
-                reply(back, () -> answer.completeExceptionally(failure));
+                program.deliverAfter(back, () -> answer.completeExceptionally(failure));
             }
         });
         program.calls();
         return answer;
-    }
-
-    private void reply(long back, Runnable answer) {
-        world.time.after(back, () -> program.hears(answer));
     }
 }

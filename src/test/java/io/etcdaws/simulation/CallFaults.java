@@ -1,9 +1,11 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** The current latency, failure rate and staleness of calls to etcd and AWS. */
@@ -87,36 +89,17 @@ final class CallFaults {
 
     /** The group as AWS reports it in this call. */
     Group report(Group group) {
-        return inPart(awsMixes && group.expected().size() > 1 ? mixed(group) : group);
-    }
-
-    /** The second of the expected instances has the address of the first. */
-    private static Group mixed(Group group) {
         List<Instance> instances = new ArrayList<>(group.instances());
-        Instance one = group.expected().get(1);
-        instances.set(
-                instances.indexOf(one),
-                new Instance(
-                        one.id(),
-                        one.lifecycle(),
-                        one.state(),
-                        group.expected().get(0).address(),
-                        one.aliases(),
-                        one.zone()));
+        if (awsMixes && group.expected().size() > 1) {
+            Optional<Address> wrong = group.expected().get(0).address();
+            Instance one = group.expected().get(1);
+            Instance mixed = new Instance(one.id(), one.lifecycle(), one.state(), wrong, one.aliases(), one.zone());
+            instances.set(instances.indexOf(one), mixed);
+        }
+        if (happens(awsPartial)) {
+            instances.removeIf(instance -> random.nextInt(2) != 0);
+        }
         return new Group(group.name(), group.desiredCapacity(), instances, group.clusterMark());
-    }
-
-    private Group inPart(Group group) {
-        if (!happens(awsPartial)) {
-            return group;
-        }
-        List<Instance> some = new ArrayList<>();
-        for (Instance instance : group.instances()) {
-            if (random.nextInt(2) == 0) {
-                some.add(instance);
-            }
-        }
-        return new Group(group.name(), group.desiredCapacity(), some, group.clusterMark());
     }
 
     private boolean happens(int percent) {

@@ -10,12 +10,10 @@ import io.etcdaws.membership.Database;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.MembershipChange.Add;
-import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
-import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Api;
+import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.simulation.EtcdModel.Version;
 import java.util.List;
 import java.util.Objects;
@@ -43,12 +41,11 @@ final class EtcdApi {
     // Probes.
 
     /** Probes an address. The machine there must be running and reachable. */
-    PeerState look(Address to) {
-        Optional<EtcdProcess> found = etcd.at(to);
-        if (found.isEmpty()) {
+    PeerState probe(Address to) {
+        EtcdProcess process = etcd.at(to).orElse(null);
+        if (process == null) {
             return new PeerState.NotServing();
         }
-        EtcdProcess process = found.get();
         DataDisk disk = process.disk;
         if (process.frozen) {
             return new PeerState.Silent("connected, no answer");
@@ -101,52 +98,22 @@ final class EtcdApi {
         if (refusal.isPresent()) {
             return CompletableFuture.failedFuture(refusal.get());
         }
-        CompletableFuture<Entry> applied = etcd.propose(process, flight, effect(change), until);
+        long second = etcd.time.now() / 1000;
+        CompletableFuture<Entry> applied =
+                etcd.propose(process, flight, state -> state.changed(change, url -> newId(url, second)), until);
         boolean itself = change instanceof Remove remove && remove.member().id().equals(process.self());
         return itself
                 ? refuse(Kind.UNDECIDED, "server stopped")
                 : applied.thenApply(entry -> entry.state().members());
     }
 
-    private UnaryOperator<Entry.State> effect(MembershipChange change) {
-        if (change instanceof Add add) {
-            MemberId id = newId(add);
-            return state -> state.removed().contains(id) || has(state, add)
-                    ? state
-                    : state.with(new Member(id, "", List.of(add.peerUrl()), List.of(), add.learner()));
-        }
-        if (change instanceof Remove remove) {
-            MemberId id = remove.member().id();
-            return state -> state.find(id).isPresent() ? state.without(id) : state;
-        }
-        if (change instanceof Update update) {
-            // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
-            return replace(
-                    update.member(),
-                    now -> new Member(now.id(), now.name(), List.of(update.peerUrl()), now.clientUrls(), false));
-        }
-        return replace(
-                ((Promote) change).member(),
-                now -> new Member(now.id(), now.name(), now.peerUrls(), now.clientUrls(), false));
-    }
-
     /** etcd derives the id from the URL, the token and the time in seconds. */
-    private MemberId newId(Add add) {
+    private static MemberId newId(PeerUrl url, long second) {
         long hash = 1_125_899_906_842_597L;
-        for (char each : (add.peerUrl().text() + etcd.time.now() / 1000).toCharArray()) {
+        for (char each : (url.text() + second).toCharArray()) {
             hash = 31 * hash + each;
         }
         return new MemberId(hash * 0x9E3779B97F4A7C15L);
-    }
-
-    private static boolean has(Entry.State state, Add add) {
-        return state.members().stream().anyMatch(member -> member.peerUrls().contains(add.peerUrl()));
-    }
-
-    private static UnaryOperator<Entry.State> replace(Member member, UnaryOperator<Member> change) {
-        return state -> state.find(member.id())
-                .map(now -> state.with(change.apply(now)))
-                .orElse(state);
     }
 
     CompletableFuture<Void> transferLeadership(EtcdProcess process, MemberId target) {
@@ -181,28 +148,24 @@ final class EtcdApi {
         String handle = holder + "/" + locks;
         return etcd.propose(process, Optional.empty(), state -> locked(state, holder, handle), until)
                 .thenApply(entry -> {
-                    Entry.Held by = entry.state().lock().orElseThrow();
+                    ClusterState.Held by = entry.state().lock().orElseThrow();
                     return by.handle().equals(handle)
                             ? LockAttempt.takenBy(holder, new Lock(Api.V3, handle))
                             : LockAttempt.heldBy(by.holder());
                 });
     }
 
-    private Entry.State locked(Entry.State state, String holder, String handle) {
+    private ClusterState locked(ClusterState state, String holder, String handle) {
         long now = etcd.time.now();
         return state.lock().filter(lock -> lock.until() > now).isPresent()
                 ? state
-                : state.withLock(Optional.of(new Entry.Held(holder, handle, now + LOCK_LIFE)));
+                : state.withLock(Optional.of(new ClusterState.Held(holder, handle, now + LOCK_LIFE)));
     }
 
     CompletableFuture<Void> unlock(EtcdProcess process, Lock lock, long until) {
-        return etcd.propose(
-                        process,
-                        Optional.empty(),
-                        state -> state.withLock(
-                                state.lock().filter(held -> !held.handle().equals(lock.handle()))),
-                        until)
-                .thenRun(() -> {});
+        UnaryOperator<ClusterState> release = state ->
+                state.withLock(state.lock().filter(held -> !held.handle().equals(lock.handle())));
+        return etcd.propose(process, Optional.empty(), release, until).thenRun(() -> {});
     }
 
     /** Writes a key; completes with the entry that holds it once that is committed. */

@@ -2,7 +2,6 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import java.util.ArrayList;
@@ -13,8 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Models the etcd processes of a group, with elections and log replication. Time is coarse: one tick covers a few
@@ -54,7 +55,7 @@ final class EtcdModel {
     private record Proposal(
             EtcdProcess via,
             Optional<InFlight> flight,
-            UnaryOperator<Entry.State> change,
+            UnaryOperator<ClusterState> change,
             long until,
             CompletableFuture<Entry> applied) {}
 
@@ -76,7 +77,7 @@ final class EtcdModel {
     private final List<Uncommitted> uncommitted = new ArrayList<>();
     private final Map<ClusterId, Entry> roots = new HashMap<>();
     private boolean ticking;
-    private long stirredAt;
+    private long wokenAt;
 
     EtcdModel(VirtualTime time, Network network, RandomGenerator random, Version version, Watcher watcher) {
         this.time = time;
@@ -92,12 +93,21 @@ final class EtcdModel {
         return List.copyOf(processes.values());
     }
 
+    boolean anyProcess(Predicate<EtcdProcess> which) {
+        return processes.values().stream().anyMatch(which);
+    }
+
+    /** The processes of a member. There are several if its disk was copied. */
+    Stream<EtcdProcess> processesOf(MemberId member) {
+        return processes.values().stream().filter(process -> process.self().equals(member));
+    }
+
     Optional<EtcdProcess> at(Address address) {
         return Optional.ofNullable(processes.get(address));
     }
 
     /** The first entry of a new cluster, shared by all its initial members. */
-    Entry root(Entry.State state) {
+    Entry root(ClusterState state) {
         return roots.computeIfAbsent(
                 state.cluster(), id -> new Entry(null, state.members().size(), 1, state));
     }
@@ -107,14 +117,14 @@ final class EtcdModel {
         EtcdProcess process = new EtcdProcess(machine, disk, name, time.now());
         processes.put(process.address(), process);
         machine.etcd = process;
-        stir();
+        wake();
     }
 
     /** Kills a process without notifying the watcher. */
     void kill(EtcdProcess process) {
         processes.remove(process.address(), process);
         process.machine.etcd = null;
-        stir();
+        wake();
     }
 
     private void exit(EtcdProcess process, int code, String why) {
@@ -147,32 +157,28 @@ final class EtcdModel {
         return Optional.empty();
     }
 
+    boolean reaches(EtcdProcess from, MemberId member) {
+        return reachable(from, member).isPresent();
+    }
+
+    private Optional<EtcdProcess> knownLeader(EtcdProcess process) {
+        return Optional.ofNullable(process.leader)
+                .flatMap(id -> reachable(process, id))
+                .filter(EtcdProcess::leads);
+    }
+
     /** This member's leader, if it is reachable, still leads, and has quorum. */
     Optional<EtcdProcess> liveLeader(EtcdProcess process) {
-        MemberId id = process.leader;
-        if (id == null) {
-            return Optional.empty();
-        }
-        return reachable(process, id)
-                .filter(leader -> leader.leads() && leader.disk.term >= process.disk.term)
-                .filter(this::hasQuorum);
+        return knownLeader(process).filter(leader -> leader.disk.term >= process.disk.term && hasQuorum(leader));
     }
 
     /** Whether a quorum of the voters that a leader knows can follow it now. */
-    boolean hasQuorum(EtcdProcess leader) {
-        Entry committed = leader.disk.committed;
-        if (committed == null) {
-            return false;
-        }
-        List<Member> voters = committed.state().voters();
-        int following = 0;
-        for (Member voter : voters) {
-            EtcdProcess peer = reachable(leader, voter.id()).orElse(null);
-            if (peer != null && peer.disk.term <= leader.disk.term && peer.disk.lastIndex() >= matched(leader, peer)) {
-                following++;
-            }
-        }
-        return following >= ClusterView.quorumOf(voters.size());
+    private boolean hasQuorum(EtcdProcess leader) {
+        Predicate<EtcdProcess> follows =
+                peer -> peer.disk.term <= leader.disk.term && peer.disk.lastIndex() >= matched(leader, peer);
+        return leader.state()
+                .hasQuorumOf(
+                        voter -> reachable(leader, voter.id()).filter(follows).isPresent());
     }
 
     private static int matched(EtcdProcess leader, EtcdProcess peer) {
@@ -181,7 +187,7 @@ final class EtcdModel {
 
     /** Whether a member answers quorum reads. */
     boolean healthy(EtcdProcess process) {
-        return process.ready && !process.frozen && liveLeader(process).isPresent();
+        return process.serves() && liveLeader(process).isPresent();
     }
 
     /** Whether the raft streams between two members have been up for so long that etcd counts them as connected. */
@@ -203,16 +209,13 @@ final class EtcdModel {
         return false;
     }
 
-    int connectedVoters(EtcdProcess self, List<Member> voters) {
-        return (int) voters.stream()
-                .filter(voter -> voter.id().equals(self.self()) || connectedLong(self, voter.id()))
-                .count();
+    int connectedVoters(EtcdProcess self) {
+        return self.state().countVoters(voter -> voter.id().equals(self.self()) || connectedLong(self, voter.id()));
     }
 
     /** Whether this member has noticed that a peer is down. */
     boolean seenDown(EtcdProcess self, MemberId member) {
-        return processes.values().stream()
-                .noneMatch(peer -> peer.self().equals(member) && peer.disk.cluster.equals(self.disk.cluster));
+        return processesOf(member).noneMatch(peer -> peer.disk.cluster.equals(self.disk.cluster));
     }
 
     // Proposals.
@@ -224,29 +227,25 @@ final class EtcdModel {
      * @return the entry, once that member has applied it
      */
     CompletableFuture<Entry> propose(
-            EtcdProcess via, Optional<InFlight> flight, UnaryOperator<Entry.State> change, long until) {
+            EtcdProcess via, Optional<InFlight> flight, UnaryOperator<ClusterState> change, long until) {
         Proposal proposal = new Proposal(via, flight, change, until, new CompletableFuture<>());
         if (!forward(proposal)) {
             waiting.add(proposal);
         }
-        stir();
+        wake();
         return proposal.applied;
     }
 
     private boolean forward(Proposal proposal) {
-        Optional<EtcdProcess> leader = Optional.ofNullable(proposal.via.leader)
-                .flatMap(id -> reachable(proposal.via, id))
-                .filter(EtcdProcess::leads);
-        if (leader.isEmpty()) {
-            return false;
-        }
-        EtcdProcess who = leader.get();
-        uncommitted.add(new Uncommitted(append(who, proposal.change), proposal));
-        replicate(who);
-        return true;
+        Optional<EtcdProcess> found = knownLeader(proposal.via);
+        found.ifPresent(leader -> {
+            uncommitted.add(new Uncommitted(append(leader, proposal.change), proposal));
+            replicate(leader);
+        });
+        return found.isPresent();
     }
 
-    private Entry append(EtcdProcess leader, UnaryOperator<Entry.State> change) {
+    private Entry append(EtcdProcess leader, UnaryOperator<ClusterState> change) {
         Entry last = Objects.requireNonNull(leader.disk.last, "a leader without a log");
         Entry entry = last.then(leader.disk.term, change);
         leader.disk.last = entry;
@@ -268,13 +267,11 @@ final class EtcdModel {
                 return;
             }
         }
-        List<Member> voters = committed.state().voters();
-        long have = voters.stream()
-                .filter(voter -> leader.matched.getOrDefault(voter.id(), 0) >= last.index()
-                        && (voter.id().equals(leader.self())
-                                || reachable(leader, voter.id()).isPresent()))
-                .count();
-        if (!last.equals(committed) && last.term() == leader.disk.term && have >= ClusterView.quorumOf(voters.size())) {
+        Predicate<Member> hasAll = voter -> leader.matched.getOrDefault(voter.id(), 0) >= last.index()
+                && (voter.id().equals(leader.self()) || reaches(leader, voter.id()));
+        if (!last.equals(committed)
+                && last.term() == leader.disk.term
+                && committed.state().hasQuorumOf(hasAll)) {
             commit(leader, last);
         }
     }
@@ -299,7 +296,7 @@ final class EtcdModel {
         leader.matched.put(follower.self(), last.index());
         if (!committed.equals(follower.disk.committed)) {
             follower.disk.committed = committed;
-            tellApplied(follower);
+            completeApplied(follower);
         }
         return true;
     }
@@ -311,20 +308,20 @@ final class EtcdModel {
                 watcher.committed(leader, one.entry, one.proposal.flight);
             }
         }
-        tellApplied(leader);
+        completeApplied(leader);
         if (entry.state().find(leader.self()).isEmpty() && runs(leader)) {
             // It stops a second later, so that the others learn of it.
             for (EtcdProcess follower : processes()) {
                 if (leader.self().equals(follower.leader) && reach(leader, follower)) {
                     follower.disk.committed = entry;
-                    tellApplied(follower);
+                    completeApplied(follower);
                 }
             }
             exit(leader, 0, "it was removed");
         }
     }
 
-    private void tellApplied(EtcdProcess process) {
+    private void completeApplied(EtcdProcess process) {
         Entry applied = process.disk.committed;
         for (Uncommitted one : List.copyOf(uncommitted)) {
             if (one.proposal.via == process && applied != null && applied.holds(one.entry)) {
@@ -337,8 +334,8 @@ final class EtcdModel {
     // Time.
 
     /** Schedules a tick so that the members notice a change. */
-    void stir() {
-        stirredAt = time.now();
+    void wake() {
+        wokenAt = time.now();
         tickLater(TICK);
     }
 
@@ -360,7 +357,7 @@ final class EtcdModel {
         }
         waiting.removeIf(one -> forward(one));
         if (!settled()) {
-            tickLater(time.now() - stirredAt > SLOW_AFTER ? SLOW_TICK : TICK);
+            tickLater(time.now() - wokenAt > SLOW_AFTER ? SLOW_TICK : TICK);
         }
     }
 
@@ -375,26 +372,17 @@ final class EtcdModel {
     }
 
     private boolean knownRemoved(EtcdProcess process) {
-        for (EtcdProcess peer : processes.values()) {
-            Entry committed = peer.disk.committed;
-            if (committed != null
-                    && committed.state().removed().contains(process.self())
-                    && (peer == process || reach(process, peer))) {
-                return true;
-            }
-        }
-        return false;
+        return anyProcess(peer ->
+                peer.disk.committed != null && peer.state().removed().contains(process.self()) && reach(process, peer));
     }
 
     private void lead(EtcdProcess leader) {
-        if (!hasQuorum(leader)) {
-            if (leader.missingSince < 0) {
-                leader.missingSince = time.now();
-            } else if (time.now() - leader.missingSince >= LOSS_NOTICED_AFTER) {
-                leader.leader = null;
-            }
-        } else {
+        if (hasQuorum(leader)) {
             leader.missingSince = -1;
+        } else if (leader.missingSince < 0) {
+            leader.missingSince = time.now();
+        } else if (time.now() - leader.missingSince >= LOSS_NOTICED_AFTER) {
+            leader.leader = null;
         }
         if (leader.leads()) {
             replicate(leader);
@@ -405,10 +393,7 @@ final class EtcdModel {
     }
 
     private void follow(EtcdProcess process) {
-        MemberId known = process.leader;
-        Optional<EtcdProcess> leader = known == null
-                ? Optional.empty()
-                : reachable(process, known).filter(it -> it.leads() && it.disk.term == process.disk.term);
+        Optional<EtcdProcess> leader = knownLeader(process).filter(it -> it.disk.term == process.disk.term);
         if (leader.isPresent() && hasQuorum(leader.get())) {
             process.missingSince = -1;
             publish(process, leader.get());
@@ -428,16 +413,14 @@ final class EtcdModel {
         if (last == null || !candidate.voter()) {
             return;
         }
-        List<Member> voters =
-                Objects.requireNonNull(candidate.disk.committed).state().voters();
         List<EtcdProcess> supporters = new ArrayList<>();
-        for (Member voter : voters) {
+        for (Member voter : candidate.state().voters()) {
             reachable(candidate, voter.id())
                     .filter(peer -> peer.disk.last == null || peer.disk.last.mayFollow(last))
                     .filter(peer -> peer == candidate || liveLeader(peer).isEmpty())
                     .ifPresent(supporters::add);
         }
-        if (supporters.size() < ClusterView.quorumOf(voters.size())) {
+        if (supporters.size() < candidate.state().quorum()) {
             return;
         }
         int term =
@@ -450,46 +433,31 @@ final class EtcdModel {
 
     /** A member that has caught up publishes its name and client URL through the log, and then serves clients. */
     private void publish(EtcdProcess process, EtcdProcess leader) {
-        Optional<Member> own = process.own();
-        if (process.ready || own.isEmpty() || !Objects.equals(process.disk.last, leader.disk.last)) {
+        if (process.ready || process.own().isEmpty() || !Objects.equals(process.disk.last, leader.disk.last)) {
             return;
         }
-        if (published(process, own.get()).equals(own.get())) {
+        UnaryOperator<ClusterState> publish = state -> state.published(process.self(), process.name, process.address());
+        if (publish.apply(process.state()).equals(process.state())) {
             process.ready = true;
             watcher.ready(process);
             return;
         }
-        append(
-                leader,
-                state -> state.find(process.self())
-                        .map(now -> state.with(published(process, now)))
-                        .orElse(state));
+        append(leader, publish);
         replicate(leader);
-    }
-
-    private static Member published(EtcdProcess process, Member now) {
-        String clientUrl = "http://" + process.address() + ":2379";
-        return new Member(now.id(), process.name, now.peerUrls(), List.of(clientUrl), now.learner());
     }
 
     /** Whether further ticks would change nothing. */
     private boolean settled() {
-        if (!waiting.isEmpty() || !uncommitted.isEmpty()) {
-            return false;
-        }
-        for (EtcdProcess process : processes.values()) {
-            if (process.frozen) {
-                continue;
-            }
-            Optional<EtcdProcess> leader = liveLeader(process);
-            if (leader.isEmpty()
-                    || !process.ready
-                    || !Objects.equals(process.disk.committed, leader.get().disk.committed)
-                    || !Objects.equals(process.disk.last, process.disk.committed)) {
-                return false;
-            }
-        }
-        return true;
+        return waiting.isEmpty() && uncommitted.isEmpty() && !anyProcess(it -> !it.frozen && !isUpToDate(it));
+    }
+
+    private boolean isUpToDate(EtcdProcess process) {
+        Entry applied = process.disk.committed;
+        return process.ready
+                && Objects.equals(process.disk.last, applied)
+                && liveLeader(process)
+                        .filter(leader -> Objects.equals(leader.disk.committed, applied))
+                        .isPresent();
     }
 
     /** Transfers leadership to another voter. Returns whether it succeeded. */
@@ -509,7 +477,7 @@ final class EtcdModel {
         append(next, UnaryOperator.identity());
         watcher.elected(next);
         replicate(next);
-        stir();
+        wake();
         return true;
     }
 }

@@ -47,7 +47,7 @@ final class EtcdPort implements EtcdClient {
         long back = world.calls.etcdLatency();
         if (world.calls.losesMessage() || there + back >= patience) {
             program.missed();
-            world.time.after(patience, () -> complete(answer, SILENT));
+            program.deliverAfter(patience, () -> answer.complete(SILENT));
         } else {
             Address to = world.resolve(peer.address());
             world.time.after(there, () -> arrive(to, answer, back, patience - there));
@@ -68,8 +68,8 @@ final class EtcdPort implements EtcdClient {
 
     /** Delivers a probe to an address. */
     private void arrive(Address to, CompletableFuture<PeerState> answer, long back, long patience) {
-        PeerState seen = reachable(to) ? world.api.look(to) : SILENT;
-        world.time.after(seen instanceof PeerState.Silent ? patience : back, () -> complete(answer, seen));
+        PeerState seen = reachable(to) ? world.api.probe(to) : SILENT;
+        program.deliverAfter(seen instanceof PeerState.Silent ? patience : back, () -> answer.complete(seen));
     }
 
     @Override
@@ -99,7 +99,8 @@ final class EtcdPort implements EtcdClient {
     public CompletionStage<Long> received(Endpoint by, MemberId from) {
         return askProcess(
                 by,
-                process -> CompletableFuture.completedFuture(world.reachable(process, from) ? world.time.now() : 0L));
+                process ->
+                        CompletableFuture.completedFuture(world.etcd.reaches(process, from) ? world.time.now() : 0L));
     }
 
     @Override
@@ -164,37 +165,26 @@ final class EtcdPort implements EtcdClient {
             CompletionStage<T> asked = question.apply(there);
             asked.whenComplete((value, failure) -> {
                 if (!lost && reachable(to)) {
-                    world.time.after(back, () -> finish(answer, value, failure));
+                    program.deliverAfter(
+                            back,
+                            failure == null
+                                    ? () -> answer.complete(value)
+                                    : () -> answer.completeExceptionally(failure));
                 }
             });
         }
     }
 
-    private <T> void finish(CompletableFuture<T> answer, T value, Throwable failure) {
-        program.hears(() -> {
-            if (failure == null) {
-                answer.complete(value);
-            } else {
-                answer.completeExceptionally(failure);
-            }
-        });
-    }
-
-    private <T> void complete(CompletableFuture<T> answer, T value) {
-        program.hears(() -> answer.complete(value));
-    }
-
     private void fail(CompletableFuture<?> answer, Kind kind, String message) {
         if (!answer.isDone()) {
-            program.hears(() -> answer.completeExceptionally(new EtcdException(kind, message)));
+            program.deliver(() -> answer.completeExceptionally(new EtcdException(kind, message)));
         }
     }
 
     private boolean reachable(Address to) {
-        if (!world.network.connected(program.machine.address, to)) {
-            return false;
-        }
-        Optional<SimulatedInstance> there = world.machineAt(to);
-        return there.isPresent() && there.get().runs() && there.get().pausedUntil <= world.time.now();
+        return world.network.connected(program.machine.address, to)
+                && world.machineAt(to)
+                        .filter(there -> there.runs() && there.pausedUntil <= world.time.now())
+                        .isPresent();
     }
 }

@@ -5,6 +5,7 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,15 @@ final class EtcdProcess {
 
     Address address() {
         return machine.address;
+    }
+
+    boolean serves() {
+        return ready && !frozen;
+    }
+
+    /** What it has applied. It must have a log, as every leader and voter has. */
+    ClusterState state() {
+        return Objects.requireNonNull(disk.committed).state();
     }
 
     boolean leads() {

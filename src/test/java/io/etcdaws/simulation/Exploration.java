@@ -7,7 +7,6 @@ import io.etcdaws.membership.ClusterMark;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Continuity;
 import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.Database;
 import io.etcdaws.membership.Decider;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
@@ -31,24 +30,23 @@ import io.etcdaws.membership.PeersFileState;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.Sighting;
-import io.etcdaws.simulation.CoreWorld.Act;
-import io.etcdaws.simulation.CoreWorld.Change;
-import io.etcdaws.simulation.CoreWorld.Cluster;
-import io.etcdaws.simulation.CoreWorld.CoreNode;
-import io.etcdaws.simulation.CoreWorld.Disk;
-import io.etcdaws.simulation.CoreWorld.Life;
-import io.etcdaws.simulation.CoreWorld.Mark;
-import io.etcdaws.simulation.CoreWorld.Write;
+import io.etcdaws.simulation.CoarseWorld.Act;
+import io.etcdaws.simulation.CoarseWorld.Change;
+import io.etcdaws.simulation.CoarseWorld.CoarseNode;
+import io.etcdaws.simulation.CoarseWorld.Disk;
+import io.etcdaws.simulation.CoarseWorld.Life;
+import io.etcdaws.simulation.CoarseWorld.Mark;
+import io.etcdaws.simulation.CoarseWorld.Write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -74,14 +72,14 @@ final class Exploration {
     private static final int INSTANCES = 3;
 
     /** The step that led to a state, for failure messages. */
-    private record Way(CoreWorld from, String step) {}
+    private record Origin(CoarseWorld from, String step) {}
 
-    private final Map<CoreWorld, Optional<Way>> known = new HashMap<>();
+    private final Map<CoarseWorld, Optional<Origin>> known = new HashMap<>();
 
     /** Cached, because many states look the same to a node. */
     private final Map<Observation, Decision> decisions = new HashMap<>();
 
-    private final Deque<CoreWorld> open = new ArrayDeque<>();
+    private final Deque<CoarseWorld> open = new ArrayDeque<>();
     private long steps;
     private int atRest;
     private int needsOperator;
@@ -90,72 +88,61 @@ final class Exploration {
 
     /** Explores the forming of a cluster. */
     static Exploration ofForming(int faults) {
-        Exploration exploration = new Exploration();
-        exploration.explore(CoreWorld.launched(INSTANCES, faults));
-        return exploration;
+        return new Exploration().explore(CoarseWorld.launched(INSTANCES, faults));
     }
 
     /** Explores the replacement of a terminated instance's member, starting from a converged cluster. */
     static Exploration ofReplacing(int faults) {
         Exploration exploration = new Exploration();
-        CoreWorld formed = exploration.settled(CoreWorld.launched(INSTANCES, faults));
-        exploration.explore(ended(formed, formed.node(INSTANCES)));
-        return exploration;
+        CoarseWorld formed = exploration.settled(CoarseWorld.launched(INSTANCES, faults));
+        return exploration.explore(ended(formed, formed.node(INSTANCES)));
     }
 
     /** Runs one fault-free order of steps until nothing changes. */
-    private CoreWorld settled(CoreWorld from) {
-        CoreWorld world = from;
-        boolean moved = true;
-        while (moved) {
-            moved = false;
-            for (int number = 1; number <= world.nodes().size(); number++) {
-                Optional<CoreWorld> next = forward(world, world.node(number));
-                moved |= next.isPresent();
-                world = next.orElse(world);
-            }
+    private CoarseWorld settled(CoarseWorld from) {
+        CoarseWorld world = from;
+        for (CoarseNode node : from.group()) {
+            world = advanced(world, world.node(node.number()));
         }
-        return world;
+        return world.equals(from) ? world : settled(world);
     }
 
-    /** Takes a node's next fault-free step, if it has one. */
-    private Optional<CoreWorld> forward(CoreWorld world, CoreNode node) {
-        if (node.life() != Life.IN_GROUP) {
-            return Optional.empty();
-        }
-        return node.act().isPresent()
-                ? Optional.of(acted(world, node))
-                : world.started(node).or(() -> looked(world, node));
+    private CoarseWorld advanced(CoarseWorld world, CoarseNode node) {
+        return acted(world, node)
+                .or(() -> world.started(node))
+                .or(() -> decided(world, node))
+                .orElse(world);
     }
 
-    private void explore(CoreWorld first) {
+    private Exploration explore(CoarseWorld first) {
         reach(first, Optional.empty());
         while (!open.isEmpty()) {
             expand(open.remove());
         }
+        return this;
     }
 
-    private void reach(CoreWorld world, Optional<Way> way) {
+    private void reach(CoarseWorld world, Optional<Origin> origin) {
         steps++;
-        if (known.putIfAbsent(world, way) == null) {
+        if (known.putIfAbsent(world, origin) == null) {
             check(world);
             open.add(world);
         }
     }
 
-    private void expand(CoreWorld world) {
+    private void expand(CoarseWorld world) {
         boolean moves = false;
-        for (CoreNode node : world.group()) {
-            Optional<CoreWorld> looked = node.act().isEmpty() ? looked(world, node) : Optional.empty();
-            Optional<CoreWorld> acted = node.act().isPresent() ? Optional.of(acted(world, node)) : Optional.empty();
-            Optional<CoreWorld> started = world.started(node);
-            looked.ifPresent(next -> step(world, node, "looks", next));
+        for (CoarseNode node : world.group()) {
+            Optional<CoarseWorld> decided = node.act().isEmpty() ? decided(world, node) : Optional.empty();
+            Optional<CoarseWorld> acted = acted(world, node);
+            Optional<CoarseWorld> started = world.started(node);
+            decided.ifPresent(next -> step(world, node, "decides", next));
             acted.ifPresent(next -> {
                 checkAct(world, node, next);
                 step(world, node, "acts", next);
             });
             started.ifPresent(next -> step(world, node, "starts etcd", next));
-            moves |= looked.isPresent() || acted.isPresent() || started.isPresent();
+            moves |= decided.isPresent() || acted.isPresent() || started.isPresent();
             if (world.faults() > 0) {
                 faults(world, node);
             }
@@ -165,12 +152,12 @@ final class Exploration {
         }
     }
 
-    private void step(CoreWorld world, CoreNode node, String what, CoreWorld next) {
-        reach(next, Optional.of(new Way(world, node.name() + " " + what)));
+    private void step(CoarseWorld world, CoarseNode node, String what, CoarseWorld next) {
+        reach(next, Optional.of(new Origin(world, node.name() + " " + what)));
     }
 
-    private void faults(CoreWorld world, CoreNode node) {
-        CoreWorld fewer = world.withFaults(world.faults() - 1);
+    private void faults(CoarseWorld world, CoarseNode node) {
+        CoarseWorld fewer = world.withFaults(world.faults() - 1);
         if (node.act().isPresent() || node.settled()) {
             step(world, node, "crashes", fewer.with(node.idle(false)));
         }
@@ -178,17 +165,14 @@ final class Exploration {
             step(world, node, "has its etcd killed", fewer.with(node.stopped()).atRest());
         }
         if (node.disk().isPresent()) {
-            step(
-                    world,
-                    node,
-                    "loses its disk",
-                    fewer.with(node.as(Life.IN_GROUP)).atRest());
+            CoarseWorld wiped = fewer.with(node.as(Life.IN_GROUP));
+            step(world, node, "loses its disk", wiped.atRest());
         }
         step(world, node, "ends", ended(fewer, node));
     }
 
-    private static CoreWorld ended(CoreWorld world, CoreNode node) {
-        CoreNode spare = world.nodes().stream()
+    private static CoarseWorld ended(CoarseWorld world, CoarseNode node) {
+        CoarseNode spare = world.nodes().stream()
                 .filter(other -> other.life() == Life.SPARE)
                 .findFirst()
                 .orElseThrow();
@@ -198,7 +182,7 @@ final class Exploration {
     // A node's program.
 
     /** The world after a node has observed and decided; empty if nothing changed. */
-    private Optional<CoreWorld> looked(CoreWorld world, CoreNode node) {
+    private Optional<CoarseWorld> decided(CoarseWorld world, CoarseNode node) {
         Decision decision = decisions.computeIfAbsent(observation(world, node), seen -> Decider.decide(seen, POLICY));
         if (decision.reason().rule() == Rule.FORM_NEW_CLUSTER
                 && decision instanceof WritePeersFile write
@@ -221,7 +205,7 @@ final class Exploration {
      * Whether an etcd is about to start with data or with another list. It would start within the stable margin, so
      * before a node may write this list.
      */
-    private static boolean isTooEarly(CoreWorld world, InitialCluster list) {
+    private static boolean isTooEarly(CoarseWorld world, InitialCluster list) {
         return world.group().stream()
                 .filter(node -> world.started(node).isPresent())
                 .anyMatch(node -> node.disk().isPresent()
@@ -235,7 +219,7 @@ final class Exploration {
         return decision instanceof Converged converged ? Optional.of(converged.content()) : Optional.empty();
     }
 
-    private static Optional<Act> change(CoreWorld world, Decision decision) {
+    private static Optional<Act> change(CoarseWorld world, Decision decision) {
         if (decision instanceof ChangeMembership change) {
             ClusterView basis = change.basis();
             Set<MemberId> healthy = basis.members().stream()
@@ -250,23 +234,11 @@ final class Exploration {
     }
 
     /** The world after a node has carried out its decision, or dropped it as outdated. */
-    private static CoreWorld acted(CoreWorld world, CoreNode node) {
-        Act act = node.act().orElseThrow();
-        if (act instanceof Write write) {
-            return world.with(node.with(write.content()));
-        }
-        CoreWorld idle = world.with(node.having(Optional.empty()));
-        if (act instanceof Mark mark) {
-            return idle.marked(mark.cluster());
-        }
-        Change change = (Change) act;
-        Cluster cluster = world.cluster(change.cluster());
-        boolean same = cluster.members().equals(change.basis())
-                && world.runningMembers(change.cluster()).containsAll(change.healthy());
-        return same ? idle.changed(change.cluster(), change.change()).orElse(idle) : idle;
+    private static Optional<CoarseWorld> acted(CoarseWorld world, CoarseNode node) {
+        return node.act().map(act -> act.apply(world.with(node.having(Optional.empty())), node));
     }
 
-    private static Observation observation(CoreWorld world, CoreNode node) {
+    private static Observation observation(CoarseWorld world, CoarseNode node) {
         List<Instance> instances = world.group().stream()
                 .map(each -> new Instance(
                         new InstanceId(each.name()),
@@ -279,7 +251,7 @@ final class Exploration {
         Group group = new Group("etcd", INSTANCES, instances, world.mark().map(ClusterMark::of));
         Map<Address, PeerState> peers = new HashMap<>();
         Map<MemberId, Sighting> sightings = new HashMap<>();
-        for (CoreNode each : world.nodes()) {
+        for (CoarseNode each : world.nodes()) {
             if (each.life() != Life.SPARE) {
                 peers.put(each.address(), state(world, each));
             }
@@ -314,14 +286,14 @@ final class Exploration {
                         false));
     }
 
-    private static Sighting sighting(CoreWorld world, Member member) {
+    private static Sighting sighting(CoarseWorld world, Member member) {
         PeerUrl url = member.peerUrls().get(0);
-        CoreNode behind = world.nodes().stream()
+        CoarseNode behind = world.nodes().stream()
                 .filter(node -> node.url().equals(url))
                 .findFirst()
                 .orElseThrow();
         boolean inGroup = behind.life() == Life.IN_GROUP;
-        // An unnamed member's instance is looked up by address, and a terminated instance has no address.
+        // An unnamed member's instance is decided up by address, and a terminated instance has no address.
         boolean found = inGroup || !member.name().isEmpty();
         return new Sighting(
                 found ? Optional.of(new InstanceId(behind.name())) : Optional.empty(),
@@ -332,7 +304,7 @@ final class Exploration {
                 9);
     }
 
-    private static PeerState state(CoreWorld world, CoreNode node) {
+    private static PeerState state(CoarseWorld world, CoarseNode node) {
         if (node.life() == Life.ENDED) {
             return new PeerState.Silent("no answer");
         }
@@ -340,41 +312,22 @@ final class Exploration {
             return new PeerState.NotServing();
         }
         Disk disk = node.disk().orElseThrow();
-        Cluster cluster = world.cluster(disk.cluster());
+        ClusterState cluster = world.cluster(disk.cluster());
         if (!world.quorate(disk.cluster())) {
             return disk.log()
-                    ? new PeerState.HoldsData(disk.cluster(), cluster.members(), "3.5.30")
+                    ? new PeerState.HoldsData(disk.cluster(), cluster.members(), "3.5.0")
                     : new PeerState.Forming(disk.cluster(), cluster.members());
         }
         boolean learner = cluster.find(disk.self()).filter(Member::learner).isPresent();
-        return new PeerState.Serving(
-                disk.cluster(),
-                disk.self(),
-                cluster.members(),
-                world.leader(disk.cluster()),
-                true,
-                learner,
-                "3.5.30",
-                "3.5.0",
-                2,
-                100,
-                Database.UNKNOWN,
-                PeerState.Api.V3);
+        Optional<MemberId> leader = world.leader(disk.cluster());
+        return Samples.serving(disk.cluster(), disk.self(), cluster.members(), leader, true, learner);
     }
 
     // Invariants.
 
-    private void check(CoreWorld world) {
-        List<ClusterId> formed = world.clusters().entrySet().stream()
-                .filter(cluster -> cluster.getValue().formed())
-                .map(Map.Entry::getKey)
-                .toList();
-        long withData = formed.stream()
-                .filter(id -> world.mark().equals(Optional.of(id))
-                        || world.group().stream()
-                                .anyMatch(node -> node.disk()
-                                        .filter(disk -> disk.cluster().equals(id) && disk.log())
-                                        .isPresent()))
+    private void check(CoarseWorld world) {
+        long withData = world.formed().stream()
+                .filter(id -> world.mark().equals(Optional.of(id)) || anyDisk(world, id, Disk::log))
                 .count();
         if (withData > 1) {
             fail(world, "two clusters have formed");
@@ -382,7 +335,7 @@ final class Exploration {
     }
 
     /** Checks the result of a membership change. */
-    private void checkAct(CoreWorld world, CoreNode node, CoreWorld next) {
+    private void checkAct(CoarseWorld world, CoarseNode node, CoarseWorld next) {
         if (!(node.act().orElseThrow() instanceof Change change)
                 || next.clusters().equals(world.clusters())) {
             return;
@@ -402,10 +355,9 @@ final class Exploration {
     }
 
     /** Checks a final state: the group must have converged, unless it needs an operator. */
-    private void checkRest(CoreWorld world) {
+    private void checkRest(CoarseWorld world) {
         atRest++;
-        boolean done = world.clusters().entrySet().stream()
-                .anyMatch(cluster -> isAsWanted(world, cluster.getKey(), cluster.getValue()));
+        boolean done = world.clusters().keySet().stream().anyMatch(id -> hasConverged(world, id));
         if (done) {
             return;
         }
@@ -415,7 +367,8 @@ final class Exploration {
         needsOperator++;
     }
 
-    private static boolean isAsWanted(CoreWorld world, ClusterId id, Cluster cluster) {
+    private static boolean hasConverged(CoarseWorld world, ClusterId id) {
+        ClusterState cluster = world.cluster(id);
         Set<MemberId> up = world.runningMembers(id);
         return world.running(id).containsAll(world.group())
                 && cluster.members().size() == world.group().size()
@@ -423,49 +376,43 @@ final class Exploration {
     }
 
     /** Whether fewer than a quorum of a cluster's voters still have their disks. */
-    private static boolean dataAreLost(CoreWorld world) {
-        return world.clusters().entrySet().stream().anyMatch(cluster -> {
-            List<Member> voters = cluster.getValue().voters();
-            long left = voters.stream()
-                    .filter(voter -> world.group().stream()
-                            .anyMatch(node -> node.disk()
-                                    .filter(disk -> disk.cluster().equals(cluster.getKey())
-                                            && disk.self().equals(voter.id()))
-                                    .filter(disk -> disk.log() || !voter.started())
-                                    .isPresent()))
-                    .count();
-            return cluster.getValue().formed() && left < ClusterView.quorumOf(voters.size());
-        });
+    private static boolean dataAreLost(CoarseWorld world) {
+        return world.formed().stream()
+                .anyMatch(id -> !world.cluster(id).hasQuorumOf(voter -> isIntact(world, id, voter)));
+    }
+
+    private static boolean isIntact(CoarseWorld world, ClusterId id, Member voter) {
+        return anyDisk(world, id, disk -> disk.self().equals(voter.id()) && (disk.log() || !voter.started()));
+    }
+
+    private static boolean anyDisk(CoarseWorld world, ClusterId id, Predicate<Disk> which) {
+        return world.group().stream()
+                .anyMatch(node -> node.hasDisk(which.and(disk -> disk.cluster().equals(id))));
     }
 
     /**
      * Whether a node has started with an initial cluster that can no longer form, because a listed instance has
      * terminated or started with another list. Only an operator may discard that node's data.
      */
-    private static boolean listIsVoid(CoreWorld world) {
-        return world.clusters().entrySet().stream()
-                .filter(cluster -> !cluster.getValue().formed()
-                        && !world.running(cluster.getKey()).isEmpty())
-                .anyMatch(cluster -> cluster.getValue().members().stream()
-                        .anyMatch(member -> !mayStart(world, cluster.getKey(), member)));
+    private static boolean listIsVoid(CoarseWorld world) {
+        return world.clusters().keySet().stream()
+                .filter(id -> !world.formed().contains(id) && !world.running(id).isEmpty())
+                .anyMatch(id -> !world.cluster(id).members().stream().allMatch(member -> mayStart(world, id, member)));
     }
 
-    private static boolean mayStart(CoreWorld world, ClusterId id, Member member) {
+    private static boolean mayStart(CoarseWorld world, ClusterId id, Member member) {
         return world.group().stream()
                 .anyMatch(node -> member.isAt(node.address())
-                        && node.disk()
-                                .filter(disk -> !disk.cluster().equals(id))
-                                .isEmpty());
+                        && !node.hasDisk(disk -> !disk.cluster().equals(id)));
     }
 
-    private void fail(CoreWorld world, String what) {
-        List<String> way = new ArrayList<>();
-        for (Optional<Way> last = known.getOrDefault(world, Optional.empty());
-                last.isPresent();
-                last = known.getOrDefault(last.get().from(), Optional.empty())) {
-            way.add(0, last.get().step());
-        }
-        throw new Violation("Exploration", what + " after: " + String.join(", ", way) + "\n" + world);
+    private void fail(CoarseWorld world, String what) {
+        throw new Violation("Exploration", what + " after: " + stepsTo(world) + "\n" + world);
+    }
+
+    private String stepsTo(CoarseWorld world) {
+        Optional<Origin> origin = known.getOrDefault(world, Optional.empty());
+        return origin.map(last -> stepsTo(last.from()) + ", " + last.step()).orElse("the start");
     }
 
     int states() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Injects the fault that a {@link Step} describes. */
 final class Faults {
@@ -34,9 +35,8 @@ final class Faults {
     }
 
     void apply(Step step) {
-        List<SimulatedInstance> machines = world.aws.machines().stream()
-                .filter(machine -> machine.runs() && machine.inGroup)
-                .toList();
+        List<SimulatedInstance> machines =
+                world.aws.inGroup().filter(SimulatedInstance::runs).toList();
         if (machines.isEmpty()) {
             return;
         }
@@ -46,8 +46,7 @@ final class Faults {
         long millis = step.amount() * 1000L;
         switch (step.kind()) {
             case CRASH -> {
-                List.copyOf(machine.programs).forEach(world::stop);
-                Optional.ofNullable(machine.restore).ifPresent(RestoreCommand::kill);
+                world.killPrograms(machine);
                 world.restart(machine, millis);
             }
             case CRASH_AT_CALL -> machine.programs.forEach(program -> program.crashAfter(step.amount()));
@@ -69,7 +68,7 @@ final class Faults {
             case KILL_ETCD -> killEtcd(machine);
             case FREEZE_ETCD -> freeze(machine, millis);
             case LOSE_DISK -> {
-                world.recovery.struck(Step.Kind.LOSE_DISK);
+                world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
                 machine.data = null;
                 machine.prepared = null;
                 machine.peersFile = step.amount() % 2 == 0 ? null : machine.peersFile;
@@ -86,18 +85,21 @@ final class Faults {
             case TERMINATE -> aws.terminate(machine);
             case STOP -> stop(machine, millis);
             case RETIRE -> aws.retire(machine);
-            case REFRESH ->
-                refresh(aws.machines().stream().filter(it -> it.inGroup).toList(), 0);
-            case SCALE_OUT -> aws.want(Math.min(MOST_NODES, aws.desired + 1 + step.amount() % 2));
-            case SCALE_IN -> aws.want(Math.max(1, aws.desired - 1));
+            case REFRESH -> refresh(aws.inGroup().toList(), 0);
+            case SCALE_OUT -> aws.setDesired(Math.min(MOST_NODES, aws.desired + 1 + step.amount() % 2));
+            case SCALE_IN -> aws.setDesired(Math.max(1, aws.desired - 1));
             case STANDBY -> {
                 aws.standby(machine, true);
                 world.time.after(millis, () -> aws.standby(machine, false));
             }
             case DETACH -> aws.detach(machine);
             case ISOLATE, CUT_ONE_WAY -> cut(step, machine);
-            case LOSE_MESSAGES, SLOW_MESSAGES, AWS_FAILS, AWS_ANSWERS_IN_PART, AWS_LAGS, AWS_MIXES_ADDRESSES ->
-                disturbCalls(step);
+            case LOSE_MESSAGES -> disturbCalls(millis, calls -> calls.lost = 5 + step.amount() / 2);
+            case SLOW_MESSAGES -> disturbCalls(millis, calls -> calls.slow = 10 + step.amount());
+            case AWS_FAILS -> disturbCalls(millis, calls -> calls.awsFailing = 20 + step.amount());
+            case AWS_ANSWERS_IN_PART -> disturbCalls(millis, calls -> calls.awsPartial = 20 + step.amount());
+            case AWS_LAGS -> disturbCalls(millis, calls -> calls.awsLag = millis / 2);
+            case AWS_MIXES_ADDRESSES -> disturbCalls(millis, calls -> calls.awsMixes = true);
             case FULL_DISK -> {
                 machine.fileUnwritable = true;
                 world.time.after(millis, () -> machine.fileUnwritable = false);
@@ -109,7 +111,7 @@ final class Faults {
             case OPERATOR_ADDS ->
                 byOperator(new MembershipChange.Add(
                         PeerUrl.parse("http://10.9.9." + step.amount() + ":2380"), step.amount() % 2 == 0));
-            case OPERATOR_HOST, UNKNOWN_INSTANCE -> addHost(step);
+            case OPERATOR_HOST, UNKNOWN_INSTANCE -> world.leader().ifPresent(leader -> addHost(step, leader));
             case STRAY_ETCD -> startStray(step, machine);
             case INTERRUPT -> {
                 machine.notice = Optional.of(new Notice(Notice.Kind.INTERRUPTED, "spot interruption"));
@@ -163,7 +165,7 @@ final class Faults {
         if (from != to && from.data != null) {
             to.data = from.data.copy();
             to.data.original = from.data;
-            world.recovery.struck(Step.Kind.COPY_DISK);
+            world.recovery.recordDiskFault(Step.Kind.COPY_DISK);
             to.peersFile = from.peersFile;
             world.reboot(to);
         }
@@ -187,7 +189,7 @@ final class Faults {
         world.time.after(millis, () -> {
             if (machine.runs() && before != null && !world.quiet) {
                 before.rolledBack = true;
-                world.recovery.struck(Step.Kind.ROLL_BACK_DISK);
+                world.recovery.recordDiskFault(Step.Kind.ROLL_BACK_DISK);
                 machine.data = before;
                 world.reboot(machine);
             }
@@ -195,7 +197,7 @@ final class Faults {
     }
 
     private void stop(SimulatedInstance machine, long millis) {
-        world.aws.suspend(true);
+        world.aws.suspended = true;
         stopped.add(machine);
         world.aws.stop(machine);
         world.time.after(millis, () -> start(machine));
@@ -204,7 +206,7 @@ final class Faults {
     private void start(SimulatedInstance machine) {
         if (stopped.remove(machine)) {
             world.aws.start(machine);
-            world.aws.suspend(!stopped.isEmpty());
+            world.aws.suspended = !stopped.isEmpty();
         }
     }
 
@@ -235,17 +237,9 @@ final class Faults {
         });
     }
 
-    private void disturbCalls(Step step) {
-        CallFaults calls = world.calls;
-        switch (step.kind()) {
-            case LOSE_MESSAGES -> calls.lost = 5 + step.amount() / 2;
-            case SLOW_MESSAGES -> calls.slow = 10 + step.amount();
-            case AWS_FAILS -> calls.awsFailing = 20 + step.amount();
-            case AWS_ANSWERS_IN_PART -> calls.awsPartial = 20 + step.amount();
-            case AWS_MIXES_ADDRESSES -> calls.awsMixes = true;
-            default -> calls.awsLag = 500L * step.amount();
-        }
-        world.time.after(step.amount() * 1000L, calls::clear);
+    private void disturbCalls(long millis, Consumer<CallFaults> fault) {
+        fault.accept(world.calls);
+        world.time.after(millis, world.calls::clear);
     }
 
     private void startStray(Step step, SimulatedInstance machine) {
@@ -253,7 +247,7 @@ final class Faults {
             return;
         }
         Map<String, List<PeerUrl>> list = new HashMap<>();
-        list.put(STRAY, List.of(PeerUrl.of("http", machine.address, 2380)));
+        list.put(STRAY, List.of(machine.peerUrl()));
         if (step.amount() % 2 == 0 || world.leader().isEmpty()) {
             list.put("nobody", List.of(PeerUrl.parse("http://10.9.9.99:2380")));
         }
@@ -288,24 +282,20 @@ final class Faults {
     }
 
     /** Adds a voter on a machine outside AWS. */
-    private void addHost(Step step) {
-        Optional<EtcdProcess> leader = world.leader();
-        if (leader.isEmpty()) {
-            return;
-        }
+    private void addHost(Step step, EtcdProcess leader) {
         int number = world.outsiders.size() + 1;
         SimulatedInstance host =
                 new SimulatedInstance(0xee00 + number, Address.parse("192.168.0." + number), "elsewhere");
         host.state = InstanceState.RUNNING;
         host.namedLikeAnInstance = step.kind() == Step.Kind.UNKNOWN_INSTANCE;
         world.outsiders.add(host);
-        PeerUrl url = PeerUrl.of("http", host.address, 2380);
-        change(leader.get(), new MembershipChange.Add(url, false))
+        PeerUrl url = host.peerUrl();
+        change(leader, new MembershipChange.Add(url, false))
                 .thenAccept(members -> members.stream()
                         .filter(member -> member.peerUrls().contains(url))
                         .findFirst()
                         .ifPresent(own -> {
-                            host.data = new DataDisk(leader.get().disk.cluster, own.id(), members, null);
+                            host.data = new DataDisk(leader.disk.cluster, own.id(), members, null);
                             startOutside(host);
                         }));
         world.time.after(step.amount() * 1000L, () -> {
@@ -350,7 +340,7 @@ final class Faults {
             for (Program program : machine.programs) {
                 program.crashAfter(-1);
                 program.pauseInChange(-1, 0);
-                world.goOn(program);
+                world.resume(program);
             }
         }
         world.disturbed();

@@ -1,12 +1,17 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.ClusterId;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.Round;
 
 /**
  * A property that must always hold. It receives events, checks the world, and throws a {@link Violation} on failure.
  */
 abstract class Invariant {
+    /** The age that an observation may have at a decision. The program cannot know of more recent changes. */
+    static final long MAX_AGE = 4_500;
+
     /** A leader has committed an entry. */
     void committed(EtcdProcess leader, Entry entry) {}
 
@@ -15,6 +20,9 @@ abstract class Invariant {
 
     /** A membership change that the program sent was committed. */
     void changed(EtcdProcess leader, Entry entry, InFlight flight) {}
+
+    /** That change has removed a voter. */
+    void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {}
 
     void elected(EtcdProcess leader) {}
 
@@ -46,6 +54,8 @@ abstract class Invariant {
     void restores(ClusterId cluster, boolean replace, long markedAt) {}
 
     void round(Program program, Round round) {}
+
+    void observed(Program program, Observation seen) {}
 
     /** Some seconds have passed, whether or not a program runs. */
     void tick() {}

@@ -6,14 +6,16 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.PeerUrl;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Models how etcd starts from its data directory and the peers file. */
 final class Launcher {
@@ -21,16 +23,11 @@ final class Launcher {
     static final String DUPLICATE = "--initial-cluster has duplicate URLs";
 
     private final EtcdModel etcd;
-    private final UnaryOperator<Address> names;
+    private final UnaryOperator<Address> dns;
 
-    /**
-     * Creates a launcher for the model.
-     *
-     * @param names resolves DNS names
-     */
-    Launcher(EtcdModel etcd, UnaryOperator<Address> names) {
+    Launcher(EtcdModel etcd, UnaryOperator<Address> dns) {
         this.etcd = etcd;
-        this.names = names;
+        this.dns = dns;
     }
 
     /** Starts etcd on a machine that runs none. Returns the reason if etcd exits at once. */
@@ -53,7 +50,7 @@ final class Launcher {
 
     /** etcd's response to a peers file: its initial data if it has none yet, or the reason why it would not start. */
     record Judgement(Optional<DataDisk> fresh, Optional<String> refusal) {
-        static Judgement no(String why) {
+        static Judgement refused(String why) {
             return new Judgement(Optional.empty(), Optional.of(why));
         }
 
@@ -68,56 +65,43 @@ final class Launcher {
             return new Judgement(Optional.empty(), Optional.empty());
         }
         if (Set.copyOf(file.all()).size() < file.all().size()) {
-            return Judgement.no(DUPLICATE);
+            return Judgement.refused(DUPLICATE);
         }
-        PeerUrl own = PeerUrl.of("http", machine.address, 2380);
+        PeerUrl own = machine.peerUrl();
         List<PeerUrl> ownUrls = file.urls().getOrDefault(file.name(), List.of());
         if (!ownUrls.equals(List.of(own))) {
-            return Judgement.no("--initial-cluster has " + ownUrls + " for " + file.name() + ", not " + own);
+            return Judgement.refused("--initial-cluster has " + ownUrls + " for " + file.name() + ", not " + own);
         }
         return file.isNew() ? judgeNew(machine, file, own) : judgeExisting(machine, file, own);
     }
 
     private Judgement judgeNew(SimulatedInstance machine, PeersFileText file, PeerUrl own) {
-        Entry root = etcd.root(initial(file));
+        Entry root = etcd.root(file.initial());
         MemberId self = BootstrapIds.member(List.of(own), file.token());
         boolean bootstrapped = responder(machine, file)
                 .filter(process -> process.disk.members().stream()
                         .anyMatch(member -> member.id().equals(self) && member.started()))
                 .isPresent();
         return bootstrapped
-                ? Judgement.no("member " + self + " has already been bootstrapped")
+                ? Judgement.refused("member " + self + " has already been bootstrapped")
                 : Judgement.with(new DataDisk(root.state().cluster(), self, List.of(), root));
-    }
-
-    static Entry.State initial(PeersFileText file) {
-        return Entry.State.first(
-                BootstrapIds.cluster(file.urls().values(), file.token()),
-                file.urls().entrySet().stream().map(each -> {
-                    MemberId id = BootstrapIds.member(each.getValue(), file.token());
-                    return new Member(id, each.getKey(), each.getValue(), List.of(), false);
-                }));
     }
 
     private Judgement judgeExisting(SimulatedInstance machine, PeersFileText file, PeerUrl own) {
         Optional<EtcdProcess> responder = responder(machine, file);
         if (responder.isEmpty()) {
-            return Judgement.no("cannot fetch cluster info from peer urls");
+            return Judgement.refused("cannot fetch cluster info from peer urls");
         }
         List<Member> members = responder.get().disk.members();
         if (members.size() != file.urls().size()) {
-            return Judgement.no("error validating peerURLs: member count is unequal");
+            return Judgement.refused("error validating peerURLs: member count is unequal");
         }
-        Set<PeerUrl> listed =
-                members.stream().flatMap(member -> member.peerUrls().stream()).collect(Collectors.toSet());
-        if (!listed.equals(Set.copyOf(file.all()))) {
-            return Judgement.no("error validating peerURLs: unmatched member");
+        Map<PeerUrl, MemberId> listed = new HashMap<>();
+        members.forEach(member -> member.peerUrls().forEach(url -> listed.putIfAbsent(url, member.id())));
+        if (!listed.keySet().equals(Set.copyOf(file.all()))) {
+            return Judgement.refused("error validating peerURLs: unmatched member");
         }
-        MemberId self = members.stream()
-                .filter(member -> member.peerUrls().contains(own))
-                .findFirst()
-                .orElseThrow()
-                .id();
+        MemberId self = Objects.requireNonNull(listed.get(own));
         return Judgement.with(new DataDisk(responder.get().disk.cluster, self, members, null));
     }
 
@@ -125,7 +109,7 @@ final class Launcher {
     private Optional<EtcdProcess> responder(SimulatedInstance machine, PeersFileText file) {
         return file.all().stream()
                 .map(PeerUrl::host)
-                .map(names)
+                .map(dns)
                 .filter(host -> !host.equals(machine.address))
                 .sorted()
                 .filter(host -> etcd.network.connected(machine.address, host))
@@ -136,6 +120,14 @@ final class Launcher {
 
     /** What a peers file says, as etcd reads it. */
     record PeersFileText(boolean isNew, String name, Map<String, List<PeerUrl>> urls, String token) {
+        /** The state of the cluster that this file forms. */
+        ClusterState initial() {
+            Stream.Builder<Member> members = Stream.builder();
+            urls.forEach((member, own) ->
+                    members.add(new Member(BootstrapIds.member(own, token), member, own, List.of(), false)));
+            return ClusterState.of(BootstrapIds.cluster(urls.values(), token), members.build());
+        }
+
         List<PeerUrl> all() {
             return urls.values().stream().flatMap(List::stream).toList();
         }

@@ -8,11 +8,11 @@ import java.util.Set;
 
 /** Models connectivity between machines. A machine always reaches itself. */
 final class Network {
-    private record Way(Address from, Address to) {}
+    private record Link(Address from, Address to) {}
 
     private final VirtualTime time;
-    private final Set<Way> cut = new HashSet<>();
-    private final Map<Way, Long> changedAt = new HashMap<>();
+    private final Set<Link> cut = new HashSet<>();
+    private final Map<Link, Long> changedAt = new HashMap<>();
 
     Network(VirtualTime time) {
         this.time = time;
@@ -20,14 +20,14 @@ final class Network {
 
     /** Drops all packets in one direction from now on. */
     void cut(Address from, Address to) {
-        if (cut.add(new Way(from, to))) {
-            changedAt.put(new Way(from, to), time.now());
+        if (cut.add(new Link(from, to))) {
+            changedAt.put(new Link(from, to), time.now());
         }
     }
 
     /** Lets all packets through. */
     void heal() {
-        cut.forEach(way -> changedAt.put(way, time.now()));
+        cut.forEach(link -> changedAt.put(link, time.now()));
         cut.clear();
     }
 
@@ -35,12 +35,12 @@ final class Network {
     boolean connected(Address one, Address other) {
         return one.equals(other)
                 || cut.isEmpty()
-                || !(cut.contains(new Way(one, other)) || cut.contains(new Way(other, one)));
+                || !(cut.contains(new Link(one, other)) || cut.contains(new Link(other, one)));
     }
 
     /** When the connection last changed, in milliseconds since the beginning. */
     long since(Address one, Address other) {
         return Math.max(
-                changedAt.getOrDefault(new Way(one, other), 0L), changedAt.getOrDefault(new Way(other, one), 0L));
+                changedAt.getOrDefault(new Link(one, other), 0L), changedAt.getOrDefault(new Link(other, one), 0L));
     }
 }

@@ -103,24 +103,16 @@ final class Program {
     Round last;
 
     private final Mode mode;
-    private final Consumer<Optional<Observation>> looked;
+    private final Consumer<Optional<Observation>> observed;
 
-    Program(Simulation world, SimulatedInstance machine, Mode mode, long seed) {
-        this(world, machine, mode, seed, seen -> {});
-    }
-
-    /**
-     * Creates a copy of the program that may only observe.
-     *
-     * @param looked receives the observation, or empty on failure
-     */
-    Program(Simulation world, SimulatedInstance machine, Mode mode, long seed, Consumer<Optional<Observation>> looked) {
-        this.looked = looked;
+    /** Starts the program. In plan mode, it passes on its observation, or empty on failure. */
+    Program(Simulation world, SimulatedInstance machine, Mode mode, Consumer<Optional<Observation>> observed) {
+        this.observed = observed;
         this.world = world;
         this.machine = machine;
         this.mode = mode;
         this.startedAt = world.time.now();
-        this.random = new SplittableRandom(seed);
+        this.random = new SplittableRandom(world.random.nextLong());
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         this.actor = world.actors.start(reconciler(outcome), process);
@@ -234,12 +226,16 @@ final class Program {
     }
 
     /** Delivers an answer. A paused program gets it when it resumes, and a dead one never does. */
-    void hears(Runnable answer) {
+    void deliver(Runnable answer) {
         world.time.as(process, () -> {
             if (alive) {
                 answer.run();
             }
         });
+    }
+
+    void deliverAfter(long millis, Runnable answer) {
+        world.time.after(millis, () -> deliver(answer));
     }
 
     void pause() {
@@ -252,9 +248,9 @@ final class Program {
     }
 
     /** Resumes the program and delivers everything that arrived during the pause. */
-    void goOn() {
+    void resume() {
         pausedAt = world.time.now();
-        world.time.goOn(process);
+        world.time.resume(process);
     }
 
     /** Whether it has been paused at any time since that moment. */
@@ -267,7 +263,7 @@ final class Program {
         if (alive) {
             alive = false;
             unlock();
-            world.time.goOn(process);
+            world.time.resume(process);
             world.actors.stop(actor);
         }
     }
@@ -303,11 +299,12 @@ final class Program {
         }
         if (mode == Mode.PLAN) {
             die();
-            looked.accept(Optional.ofNullable(outcome).flatMap(Outcome::observation));
+            observed.accept(Optional.ofNullable(outcome).flatMap(Outcome::observation));
             return;
         }
         if (outcome == null || outcome.exitCode() == ExitCode.BUG) {
-            world.broke(this, outcome == null ? String.valueOf(failure) : outcome.message());
+            String how = outcome == null ? String.valueOf(failure) : outcome.message();
+            world.fail(new Violation("TheProgramNeverBreaks", this + ": " + how));
             return;
         }
         alive = false;
@@ -330,7 +327,7 @@ final class Program {
         public void ended(Round round) {
             if (alive && mode == Mode.PLAN && round.observation().isPresent()) {
                 die();
-                looked.accept(round.observation());
+                observed.accept(round.observation());
             } else if (alive && mode != Mode.PLAN) {
                 last = round;
                 world.round(Program.this, round);

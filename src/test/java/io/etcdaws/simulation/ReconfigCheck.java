@@ -11,7 +11,6 @@ import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.simulation.EtcdModel.Version;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Models {@code strict-reconfig-check}: a member checks a membership change against its own view before proposing it.
  */
 final class ReconfigCheck {
+    private static final String TOO_FEW_STARTED = "re-configuration failed due to not enough started members";
+
     private final EtcdModel etcd;
     private final EtcdProcess self;
-    private final Entry.State state;
+    private final ClusterState state;
     private final List<Member> voters;
 
     ReconfigCheck(EtcdModel etcd, EtcdProcess self) {
         this.etcd = etcd;
         this.self = self;
-        this.state = Objects.requireNonNull(self.disk.committed).state();
+        this.state = self.state();
         this.voters = state.voters();
     }
 
@@ -37,7 +38,7 @@ final class ReconfigCheck {
         }
         Optional<Member> member = change.changedMember().flatMap(state::find);
         if (member.isEmpty()) {
-            return no(Kind.NOT_FOUND, "member not found");
+            return refuse(Kind.NOT_FOUND, "member not found");
         }
         if (change instanceof Update update) {
             return duplicate(update.peerUrl(), member.get());
@@ -49,20 +50,15 @@ final class ReconfigCheck {
         long started = started(voters);
         boolean restoring = voters.size() == 1 && started == 1;
         if (!add.learner() && !restoring && started < ClusterView.quorumOf(voters.size() + 1)) {
-            return no(Kind.NOT_NOW, "re-configuration failed due to not enough started members");
+            return refuse(Kind.NOT_NOW, TOO_FEW_STARTED);
         }
-        int connected = etcd.connectedVoters(self, voters);
+        int connected = etcd.connectedVoters(self);
         int needed = etcd.version == Version.V3_5 ? ClusterView.quorumOf(voters.size() + 1) : voters.size();
         if (voters.size() > 1 && connected < needed) {
-            return no(Kind.NOT_NOW, "unhealthy cluster");
+            return refuse(Kind.NOT_NOW, "unhealthy cluster");
         }
-        Optional<EtcdException> duplicate = duplicate(add.peerUrl(), null);
-        if (duplicate.isPresent()) {
-            return duplicate;
-        }
-        return add.learner() && state.members().stream().anyMatch(Member::learner)
-                ? no(Kind.NOT_NOW, "too many learner members in cluster")
-                : Optional.empty();
+        boolean second = add.learner() && state.members().stream().anyMatch(Member::learner);
+        return duplicate(add.peerUrl(), null).or(() -> notNowIf(second, "too many learner members in cluster"));
     }
 
     private Optional<EtcdException> remove(Member member) {
@@ -72,41 +68,36 @@ final class ReconfigCheck {
         List<Member> left =
                 voters.stream().filter(voter -> !voter.equals(member)).toList();
         if (left.isEmpty() || started(left) < ClusterView.quorumOf(left.size())) {
-            return no(Kind.NOT_NOW, "re-configuration failed due to not enough started members");
+            return refuse(Kind.NOT_NOW, TOO_FEW_STARTED);
         }
         // A member that is down does not contribute to the quorum, so it may be removed.
         if (!member.id().equals(self.self()) && etcd.seenDown(self, member.id())) {
             return Optional.empty();
         }
-        return etcd.connectedVoters(self, voters) - 1 < 1 + (voters.size() - 1) / 2
-                ? no(Kind.NOT_NOW, "unhealthy cluster")
-                : Optional.empty();
+        return notNowIf(etcd.connectedVoters(self) - 1 < 1 + (voters.size() - 1) / 2, "unhealthy cluster");
     }
 
     private Optional<EtcdException> promote(Member member) {
         if (member.voter()) {
-            return no(Kind.NOT_A_LEARNER, "can only promote a learner member");
+            return refuse(Kind.NOT_A_LEARNER, "can only promote a learner member");
         }
         if (!hasCaughtUp(member)) {
-            return no(Kind.NOT_NOW, "can only promote a learner member which is in sync with leader");
+            return refuse(Kind.NOT_NOW, "can only promote a learner member which is in sync with leader");
         }
-        return started(voters) + 1 < ClusterView.quorumOf(voters.size() + 1)
-                ? no(Kind.NOT_NOW, "re-configuration failed due to not enough started members")
-                : Optional.empty();
+        return notNowIf(started(voters) + 1 < ClusterView.quorumOf(voters.size() + 1), TOO_FEW_STARTED);
     }
 
     private boolean hasCaughtUp(Member learner) {
-        return etcd.processes().stream()
-                .anyMatch(process -> process.self().equals(learner.id())
-                        && etcd.reach(self, process)
-                        && process.disk.lastIndex() * 10 >= self.disk.lastIndex() * 9);
+        return etcd.processesOf(learner.id())
+                .anyMatch(process ->
+                        etcd.reach(self, process) && process.disk.lastIndex() * 10 >= self.disk.lastIndex() * 9);
     }
 
     private Optional<EtcdException> duplicate(PeerUrl url, @Nullable Member except) {
         return state.members().stream()
                         .filter(member -> !member.equals(except))
                         .anyMatch(member -> member.peerUrls().contains(url))
-                ? no(Kind.DUPLICATE_URL, "Peer URLs already exists")
+                ? refuse(Kind.DUPLICATE_URL, "Peer URLs already exists")
                 : Optional.empty();
     }
 
@@ -115,7 +106,11 @@ final class ReconfigCheck {
         return members.stream().filter(member -> !member.name().isEmpty()).count();
     }
 
-    private static Optional<EtcdException> no(Kind kind, String message) {
+    private static Optional<EtcdException> refuse(Kind kind, String message) {
         return Optional.of(new EtcdException(kind, "etcdserver: " + message));
+    }
+
+    private static Optional<EtcdException> notNowIf(boolean refused, String message) {
+        return refused ? refuse(Kind.NOT_NOW, message) : Optional.empty();
     }
 }

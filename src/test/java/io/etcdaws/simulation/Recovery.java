@@ -10,11 +10,12 @@ import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,7 @@ final class Recovery {
     /**
      * Records that a disk was lost, copied or rolled back. A fault that is only planned does not excuse a violation.
      */
-    void struck(Kind diskFault) {
+    void recordDiskFault(Kind diskFault) {
         diskFaults.add(diskFault);
     }
 
@@ -41,26 +42,26 @@ final class Recovery {
      * restarted on machines outside the group.
      */
     private boolean dataWereLost() {
-        Optional<Entry> latest = Entry.newest(disksThatRun().filter(disk -> !world.aws.isGivenUp(disk.cluster)))
-                .or(() -> Entry.newest(disksThatRun()))
-                .or(() -> Entry.newest(disks(world.machines())));
+        Optional<ClusterState> latest = newest(disksThatRun().filter(disk -> !world.aws.isGivenUp(disk.cluster)))
+                .or(() -> newest(disksThatRun()))
+                .or(() -> newest(disks(world.machines().stream())));
         if (latest.isEmpty()) {
             // A program that has seen members of a cluster does not form a new one.
             return programsOfTheGroup().anyMatch(Recovery::hasSeenCluster);
         }
-        List<Member> voters = latest.get().state().voters();
-        long left = voters.stream()
-                .filter(voter -> world.machines().stream()
+        return !latest.get()
+                .hasQuorumOf(voter -> world.machines().stream()
                         .filter(machine -> machine.runs() && (machine.inGroup || machine.etcd != null))
-                        .anyMatch(machine -> isIntact(machine, voter) || mayStart(machine, voter)))
-                .count();
-        return left < ClusterView.quorumOf(voters.size());
+                        .anyMatch(machine -> isIntact(machine, voter) || mayStart(machine, voter)));
     }
 
     private Stream<Program> programsOfTheGroup() {
-        return world.aws.machines().stream()
-                .filter(machine -> machine.inGroup)
-                .flatMap(machine -> machine.periodic().stream());
+        return world.aws.inGroup().flatMap(machine -> machine.periodic().stream());
+    }
+
+    /** The members of the serving cluster. */
+    private Stream<Member> members() {
+        return world.leader().stream().flatMap(leader -> leader.disk.members().stream());
     }
 
     private static boolean hasSeenCluster(Program program) {
@@ -72,10 +73,7 @@ final class Recovery {
 
     /** Whether a machine has a member's data intact. A copy does not count, because it never starts. */
     private static boolean isIntact(SimulatedInstance machine, Member member) {
-        return machine.data != null
-                && machine.data.self.equals(member.id())
-                && !machine.data.rolledBack
-                && !machine.holdsCopy();
+        return machine.hasData(data -> data.self.equals(member.id()) && !data.rolledBack) && !machine.holdsCopy();
     }
 
     /**
@@ -86,31 +84,28 @@ final class Recovery {
         return machine.data == null
                 && machine.inGroup
                 // Periodic mode lets no terminating node join.
-                && (world.plan.decidesStarts() || !machine.lifecycle.startsWith("Terminating"))
+                && (world.plan.decidesStarts() || !machine.isLeaving())
                 && !member.started()
                 && (member.name().isEmpty() || member.name().equals(machine.id.value()))
                 && member.isAt(machine.address)
-                && world.machines().stream()
-                        .anyMatch(other ->
-                                !other.state.terminal() && other.data != null && other.data.lists(member.id()));
+                && world.survivingDisks().anyMatch(disk -> disk.lists(member.id()));
     }
 
     /** Whether the faults have left a state that only an operator can repair. */
     boolean needsOperator() {
         return diskLostUnseen()
-                || movedAmongOthers()
-                || learnerInNobodysWay()
-                || emptyMember()
+                || listsOldAddress()
+                || learnerServesOutside()
+                || listsMemberAsUnstarted()
                 || allOutside()
-                || firstListIsVoid()
-                || unseenDataIsHeld()
-                || witnessWaits()
-                || strangerIsGone()
+                || (world.leader().isEmpty()
+                        && (initialClusterCannotForm() || unseenDataIsHeld() || waitsForSeenCluster()))
+                || foreignMemberIsDead()
                 || dataWereLost();
     }
 
     /** A member is listed at its old address, and other faults may have disabled the voters that could correct it. */
-    private boolean movedAmongOthers() {
+    private boolean listsOldAddress() {
         return world.plan.steps().size() > 1
                 && world.aws.machines().stream()
                         .flatMap(machine -> machine.oldAddresses.stream())
@@ -143,25 +138,19 @@ final class Recovery {
 
     /** Whether all of a cluster's data is on machines outside the group, where no node can see it. */
     private boolean allOutside() {
-        return world.leader()
-                .map(leading -> world.etcd.processes().stream()
-                        .noneMatch(process -> process.machine.inGroup
-                                && process.disk.cluster.equals(leading.disk.cluster)
-                                && leading.disk.lists(process.self())))
-                .orElseGet(() -> world.aws
-                        .mark
-                        .filter(mark -> world.aws.machines().stream()
-                                .noneMatch(machine -> machine.inGroup
-                                        && machine.data != null
-                                        && mark.names(machine.data.cluster)
-                                        && isListed(machine.data)))
-                        .isPresent());
+        DataDisk leader = world.leader().map(process -> process.disk).orElse(null);
+        if (leader == null) {
+            return world.aws.isMarked(
+                    mark -> disks(world.aws.inGroup()).noneMatch(data -> mark.names(data.cluster) && isListed(data)));
+        }
+        return !world.etcd.anyProcess(
+                it -> it.machine.inGroup && it.disk.cluster.equals(leader.cluster) && leader.lists(it.self()));
     }
 
     /** Whether the newest surviving list contains the data's member. A removed member's data must not be reused. */
     boolean isListed(DataDisk data) {
-        return newestEntry(data.cluster)
-                .filter(newest -> newest.state().find(data.self).isEmpty())
+        return newestState(data.cluster)
+                .filter(newest -> newest.find(data.self).isEmpty())
                 .isEmpty();
     }
 
@@ -171,21 +160,19 @@ final class Recovery {
      */
     private boolean unseenDataIsHeld() {
         return dataUnseen()
-                && world.leader().isEmpty()
                 && world.aws.machines().stream()
                         .anyMatch(machine -> machine.runs()
                                 && machine.lifecycle.equals("Terminating:Wait")
                                 && machine.peersFile != null);
     }
 
-    /** No cluster serves, and a program waits for members of one that it has seen. */
-    private boolean witnessWaits() {
-        return world.leader().isEmpty()
-                && programsOfTheGroup()
-                        .filter(Recovery::hasSeenCluster)
-                        .flatMap(program -> program.decision().stream())
-                        .anyMatch(decision ->
-                                decision instanceof Wait && decision.reason().rule() == Rule.FORM_NEW_CLUSTER);
+    /** A program waits for members of one that it has seen. */
+    private boolean waitsForSeenCluster() {
+        return programsOfTheGroup()
+                .filter(Recovery::hasSeenCluster)
+                .flatMap(program -> program.decision().stream())
+                .anyMatch(decision ->
+                        decision instanceof Wait && decision.reason().rule() == Rule.FORM_NEW_CLUSTER);
     }
 
     /** Whether no cluster serves, although all faults have stopped and one could. */
@@ -195,52 +182,45 @@ final class Recovery {
                 && isQuorumIntact()
                 && !diskLostUnseen()
                 // Nodes that cannot see their data may have begun to form another cluster.
-                && !(dataUnseen() && firstListIsVoid());
+                && !(dataUnseen() && initialClusterCannotForm());
     }
 
     /** Whether a quorum of a cluster's voters have intact data on running machines of the group. */
     private boolean isQuorumIntact() {
-        Optional<Entry> latest =
-                Entry.newest(disksThatRun().filter(disk -> disk.decided() && !world.strays.contains(disk.cluster)));
-        if (latest.isEmpty() || world.aws.isGivenUp(latest.get().state().cluster())) {
-            return false;
-        }
-        List<Member> voters = latest.get().state().voters();
-        long intact = voters.stream()
-                .filter(voter -> world.aws.machines().stream()
-                        .anyMatch(machine -> machine.runs()
-                                && machine.inGroup
-                                && isIntact(machine, voter)
-                                && !hasBegunAgain(machine)))
-                .count();
-        return intact >= ClusterView.quorumOf(voters.size());
+        Predicate<Member> intact =
+                voter -> world.aws.inGroup().anyMatch(it -> it.runs() && isIntact(it, voter) && !hasBegunAgain(it));
+        return newest(disksThatRun().filter(disk -> disk.decided() && !world.strays.contains(disk.cluster)))
+                .filter(latest -> !world.aws.isGivenUp(latest.cluster()) && latest.hasQuorumOf(intact))
+                .isPresent();
     }
 
     /**
      * Without a mark, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
      */
     private boolean hasBegunAgain(SimulatedInstance machine) {
-        return diskFaults.contains(Kind.LOSE_DISK)
-                && world.aws.mark.isEmpty()
-                && machine.data != null
-                && !machine.data.decided();
+        return diskFaults.contains(Kind.LOSE_DISK) && world.aws.mark.isEmpty() && machine.hasData(it -> !it.decided());
     }
 
     /**
      * Only these disks determine the voters, because a leader may terminate before the others learn of its last change.
      */
     private Stream<DataDisk> disksThatRun() {
-        return disks(
-                world.aws.machines().stream().filter(SimulatedInstance::runs).toList());
+        return disks(world.aws.machines().stream().filter(SimulatedInstance::runs));
     }
 
-    private static Stream<DataDisk> disks(Collection<SimulatedInstance> machines) {
-        return machines.stream().flatMap(machine -> Stream.ofNullable(machine.data));
+    private static Stream<DataDisk> disks(Stream<SimulatedInstance> machines) {
+        return machines.flatMap(machine -> Stream.ofNullable(machine.data));
     }
 
-    /** The newest entry of a cluster that any disk records as committed. */
-    Optional<Entry> newestEntry(ClusterId cluster) {
-        return Entry.newest(disks(world.machines()).filter(disk -> disk.cluster.equals(cluster)));
+    private static Optional<ClusterState> newest(Stream<DataDisk> disks) {
+        return disks.flatMap(disk -> Stream.ofNullable(disk.committed))
+                .max(Comparator.comparingInt(Entry::term).thenComparingInt(Entry::index))
+                .map(Entry::state);
+    }
+
+    /** The newest state of a cluster that any disk records as committed. */
+    Optional<ClusterState> newestState(ClusterId cluster) {
+        return newest(disks(world.machines().stream()).filter(disk -> disk.cluster.equals(cluster)));
     }
 
     /**
@@ -248,27 +228,18 @@ final class Recovery {
      * before the first election counts as having no data.
      */
     boolean isAllLost() {
+        Stream<DataDisk> used = world.survivingDisks().filter(disk -> disk.last != null && disk.last.before() != null);
         return world.leader().isEmpty()
-                && world.aws
-                        .mark
-                        .filter(mark -> !mark.forming()
-                                && world.machines().stream()
-                                        .noneMatch(machine -> !machine.state.terminal()
-                                                && machine.data != null
-                                                && machine.data.last != null
-                                                && machine.data.last.before() != null
-                                                && mark.names(machine.data.cluster)))
-                        .isPresent();
+                && world.aws.isMarked(mark -> !mark.forming() && used.noneMatch(disk -> mark.names(disk.cluster)));
     }
 
     /** The program must treat a dead member as foreign if its name and address match no instance. */
-    private boolean strangerIsGone() {
+    private boolean foreignMemberIsDead() {
         return world.plan.has(Option.DNS_NAMES)
-                && world.leader().stream()
-                        .flatMap(process -> process.disk.members().stream())
+                && members()
                         .filter(member -> InstanceId.fromName(member.name()).isEmpty())
-                        .anyMatch(member -> world.etcd.processes().stream()
-                                .noneMatch(process -> process.self().equals(member.id())));
+                        .anyMatch(member ->
+                                world.etcd.processesOf(member.id()).findAny().isEmpty());
     }
 
     /**
@@ -283,14 +254,13 @@ final class Recovery {
      * Whether nodes have started with an initial cluster that can no longer form, because others used another list or
      * too few instances remain. The program reports this, and an operator must discard the data.
      */
-    private boolean firstListIsVoid() {
+    private boolean initialClusterCannotForm() {
         List<DataDisk> waiting = world.etcd.processes().stream()
                 .map(process -> process.disk)
                 .filter(disk -> !disk.decided())
                 .toList();
-        return world.leader().isEmpty()
-                && (waiting.stream().map(disk -> disk.cluster).distinct().count() > 1
-                        || waiting.stream().anyMatch(disk -> !canStillForm(disk)));
+        return waiting.stream().map(disk -> disk.cluster).distinct().count() > 1
+                || !waiting.stream().allMatch(this::canStillForm);
     }
 
     private boolean canStillForm(DataDisk disk) {
@@ -307,28 +277,23 @@ final class Recovery {
      * Whether a member is listed as never started although it has run. Either a voter lost its disk before it published
      * its client URL, or a disk was rolled back to that point.
      */
-    private boolean emptyMember() {
+    private boolean listsMemberAsUnstarted() {
         return (world.panicked || diskRolledBack())
-                && world.leader().stream()
-                        .flatMap(process -> process.disk.members().stream())
-                        .anyMatch(member -> !member.started() && (member.voter() || diskRolledBack()));
+                && members().anyMatch(member -> !member.started() && (member.voter() || diskRolledBack()));
     }
 
     /**
      * A learner that serves outside of the group is not promoted, and stays as long as every instance of the group has
      * a member.
      */
-    private boolean learnerInNobodysWay() {
-        boolean outside = world.etcd.processes().stream()
-                .anyMatch(process -> process.own().filter(Member::learner).isPresent() && !process.machine.inGroup);
+    private boolean learnerServesOutside() {
+        boolean outside = world.etcd.anyProcess(
+                process -> process.own().filter(Member::learner).isPresent() && !process.machine.inGroup);
         return outside && world.aws.group().expected().stream().allMatch(this::hasMember);
     }
 
     private boolean hasMember(Instance instance) {
         EtcdProcess process = world.aws.machine(instance.id()).orElseThrow().etcd;
-        return process != null
-                && world.leader()
-                        .filter(leading -> leading.disk.lists(process.self()))
-                        .isPresent();
+        return process != null && members().anyMatch(member -> member.id().equals(process.self()));
     }
 }

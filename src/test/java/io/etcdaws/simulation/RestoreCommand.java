@@ -6,7 +6,6 @@ import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState.Serving;
-import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.membership.Restoring;
 import io.etcdaws.membership.Restoring.Cancelled;
 import io.etcdaws.membership.Restoring.MayStart;
@@ -48,7 +47,7 @@ final class RestoreCommand {
     private Start answer;
 
     @Nullable
-    private Program look;
+    private Program observer;
 
     @Nullable
     private DataDisk kept;
@@ -69,7 +68,7 @@ final class RestoreCommand {
             world.note("operator", "restores a snapshot on " + machine + (replace ? " --replace" : ""));
             machine.restore = this;
             startedAt = world.time.now();
-            look(seen -> {
+            observe(seen -> {
                 since = seen.now();
                 begin(seen);
             });
@@ -87,8 +86,8 @@ final class RestoreCommand {
         alive = false;
         machine.lockedByRestore = false;
         machine.restore = null;
-        if (look != null) {
-            look.die();
+        if (observer != null) {
+            observer.die();
         }
     }
 
@@ -100,15 +99,10 @@ final class RestoreCommand {
         });
     }
 
-    private void look(Consumer<Observation> next) {
-        look = new Program(world, machine, Mode.PLAN, world.random.nextLong(), seen -> {
-            if (!alive) {
-                return;
-            }
-            if (seen.isPresent()) {
-                next.accept(seen.get());
-            } else {
-                end("fails, since AWS does not answer");
+    private void observe(Consumer<Observation> next) {
+        observer = new Program(world, machine, Mode.PLAN, seen -> {
+            if (alive) {
+                seen.ifPresentOrElse(next, () -> end("fails, since AWS does not answer"));
             }
         });
     }
@@ -117,31 +111,28 @@ final class RestoreCommand {
         DataDisk data = machine.data;
         Optional<Refuse> refusal = Restoring.mayBegin(seen, replace);
         if (data != null && isPlaced(data, seen)) {
-            look(this::finish);
+            observe(this::finish);
         } else if (machine.prepared != null && Restoring.mayResume(machine.prepared.cluster, seen)) {
             place();
         } else if (refusal.isPresent()) {
             end("is refused: " + refusal.get().reason().why());
         } else if (machine.lockedBy != null || !(replace || Restoring.isLost(since, seen))) {
-            later(POLL, () -> look(this::begin));
+            later(POLL, () -> observe(this::begin));
         } else {
             machine.lockedByRestore = true;
             Restoring.presentMark(seen).ifPresent(this::write);
             machine.prepared = restored();
             machine.placed = false;
-            later(TAKES, () -> look(this::claim));
+            later(TAKES, () -> observe(this::claim));
         }
     }
 
     /** The data of a new cluster of one, which has served before. */
     private DataDisk restored() {
         String token = "restored-" + world.time.now();
-        PeersFileText file = new PeersFileText(
-                true,
-                machine.id.value(),
-                Map.of(machine.id.value(), List.of(PeerUrl.of("http", machine.address, 2380))),
-                token);
-        Entry root = world.etcd.root(Launcher.initial(file));
+        String name = machine.id.value();
+        PeersFileText file = new PeersFileText(true, name, Map.of(name, List.of(machine.peerUrl())), token);
+        Entry root = world.etcd.root(file.initial());
         Member self = root.state().members().get(0);
         DataDisk disk = new DataDisk(root.state().cluster(), self.id(), List.of(), root.then(1, state -> state));
         disk.writtenOn = machine.id;
@@ -155,8 +146,7 @@ final class RestoreCommand {
     private void claim(Observation seen) {
         Optional<Refuse> refusal = Restoring.mayBegin(seen, replace);
         if (refusal.isPresent()) {
-            unlock();
-            end("is refused at last: " + refusal.get().reason().why());
+            abort("is refused at last: " + refusal.get().reason().why());
         } else {
             write(Restoring.mark(cluster(), seen, replace));
             later(TAKES, this::place);
@@ -173,7 +163,7 @@ final class RestoreCommand {
         world.endEtcd(machine);
         kept = machine.data;
         machine.data = null;
-        look(this::await);
+        observe(this::await);
     }
 
     private void await(Observation seen) {
@@ -186,26 +176,28 @@ final class RestoreCommand {
             machine.prepared = null;
             machine.placed = true;
             unlock();
-            later(POLL, () -> look(this::finish));
+            later(POLL, () -> observe(this::finish));
         } else if (start instanceof Cancelled cancelled) {
             write(cancelled.mark());
             machine.data = kept;
-            unlock();
-            end("is cancelled, because the cluster serves");
+            abort("is cancelled, because the cluster serves");
         } else if (start instanceof Overtaken || world.time.now() - startedAt > PATIENCE) {
-            unlock();
-            end("gives up: " + start);
+            abort("gives up: " + start);
         } else if (start instanceof Unmarked && world.time.now() - markedAt > MARKED) {
             if (replace) {
-                later(POLL, () -> look(this::claim));
+                later(POLL, () -> observe(this::claim));
             } else {
                 machine.data = kept;
-                unlock();
-                end("is cancelled");
+                abort("is cancelled");
             }
         } else {
-            later(POLL, () -> look(this::await));
+            later(POLL, () -> observe(this::await));
         }
+    }
+
+    private void abort(String how) {
+        unlock();
+        end(how);
     }
 
     private void unlock() {
@@ -236,7 +228,7 @@ final class RestoreCommand {
         } else if (world.time.now() - startedAt > PATIENCE) {
             end("gives up: etcd does not serve");
         } else {
-            later(POLL, () -> look(this::finish));
+            later(POLL, () -> observe(this::finish));
         }
     }
 }

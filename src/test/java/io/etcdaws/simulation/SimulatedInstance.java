@@ -6,9 +6,11 @@ import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
+import io.etcdaws.membership.PeerUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An instance: its disk, its etcd, and the copies of the program that run on it. */
@@ -107,6 +109,18 @@ final class SimulatedInstance {
     /** The copies of the program that run in periodic mode. */
     List<Program> periodic() {
         return programs.stream().filter(Program::isPeriodic).toList();
+    }
+
+    PeerUrl peerUrl() {
+        return PeerUrl.of("http", address, 2380);
+    }
+
+    boolean isLeaving() {
+        return lifecycle.startsWith("Terminating");
+    }
+
+    boolean hasData(Predicate<DataDisk> which) {
+        return data != null && which.test(data);
     }
 
     boolean hasDataOf(MemberId member) {

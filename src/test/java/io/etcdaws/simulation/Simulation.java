@@ -3,20 +3,13 @@ package io.etcdaws.simulation;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.BootstrapIds;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Converged;
-import io.etcdaws.membership.Decision.Refuse;
-import io.etcdaws.membership.Decision.Until;
-import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.PeerUrl;
-import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Outcome;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
@@ -36,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,15 +71,22 @@ final class Simulation implements EtcdModel.Watcher {
     /** Whether an etcd has exited because its log does not match the leader's. */
     boolean panicked;
 
+    private final Operator operator = new Operator(this);
     private final Faults faults = new Faults(this);
-    private final List<Invariant> invariants = new Invariants(this).all();
+    private final List<Invariant> invariants = Stream.of(
+                    new FormingInvariants(this).all(),
+                    new ChangeInvariants(this).all(),
+                    new DataInvariants(this).all(),
+                    new ProgressInvariants(this).all())
+            .flatMap(List::stream)
+            .toList();
     private final Coverage coverage;
     private final @Nullable Consumer<String> transcript;
     private final List<Runnable> thawed = new ArrayList<>();
     private final Map<Address, SimulatedInstance> named = new HashMap<>();
     private long disturbedAt = VirtualTime.NEVER;
     private long convergedAt = -1;
-    private boolean hopeless;
+    private boolean needsOperator;
     private Optional<Violation> violation = Optional.empty();
 
     private Simulation(Plan plan, VirtualActors actors, Coverage coverage, @Nullable Consumer<String> transcript) {
@@ -122,9 +123,7 @@ final class Simulation implements EtcdModel.Watcher {
             int events = 0;
             while (violation.isEmpty() && !over() && time.step(plan.quietAt() + PATIENCE)) {
                 if (++events > MOST_EVENTS) {
-                    check(() -> {
-                        throw new Violation("EventsAreBounded", "more than " + MOST_EVENTS + " events");
-                    });
+                    fail(new Violation("EventsAreBounded", "more than " + MOST_EVENTS + " events"));
                 }
             }
             each(Invariant::over);
@@ -137,21 +136,19 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Passes an event to all invariants. */
-    void each(Consumer<Invariant> look) {
-        for (Invariant invariant : invariants) {
-            check(() -> look.accept(invariant));
+    void each(Consumer<Invariant> event) {
+        try {
+            invariants.forEach(event);
+        } catch (Violation found) {
+            fail(found);
         }
     }
 
     /** Stores the first violation, because futures swallow exceptions. */
-    private void check(Runnable look) {
+    void fail(Violation found) {
         if (violation.isEmpty()) {
-            try {
-                look.run();
-            } catch (Violation found) {
-                violation = Optional.of(found);
-                note("world", "VIOLATED " + found.getMessage());
-            }
+            violation = Optional.of(found);
+            note("world", "VIOLATED " + found.getMessage());
         }
     }
 
@@ -159,7 +156,7 @@ final class Simulation implements EtcdModel.Watcher {
         note("world", plan.describe());
         aws.begin(plan.nodes());
         plan.steps().forEach(step -> time.after(step.at(), () -> faults.apply(step)));
-        time.after(plan.quietAt(), this::quieten);
+        time.after(plan.quietAt(), this::stopFaults);
         time.after(WRITE_EVERY, this::write);
     }
 
@@ -167,21 +164,16 @@ final class Simulation implements EtcdModel.Watcher {
         boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
                 : time.now() > plan.quietAt() + 40_000;
-        return quiet && (settled || hopeless) && !recovery.isDueToServe();
+        return quiet && (settled || needsOperator) && !recovery.isDueToServe();
     }
 
-    private void quieten() {
+    private void stopFaults() {
         quiet = true;
         faults.stop();
         note("world", "all faults stop");
     }
 
     // Queries.
-
-    boolean reachable(EtcdProcess from, MemberId member) {
-        return etcd.processes().stream()
-                .anyMatch(process -> process.self().equals(member) && etcd.reach(from, process));
-    }
 
     /** The machine that currently has the address, inside or outside AWS. */
     Optional<SimulatedInstance> machineAt(Address address) {
@@ -195,14 +187,22 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** All machines, including terminated ones. */
     List<SimulatedInstance> machines() {
-        List<SimulatedInstance> all = new ArrayList<>(aws.machines());
-        all.addAll(outsiders);
-        return all;
+        return Stream.concat(aws.machines().stream(), outsiders.stream()).toList();
+    }
+
+    /** The disks of all machines that have not terminated. */
+    Stream<DataDisk> survivingDisks() {
+        return machines().stream().filter(it -> !it.state.terminal()).flatMap(it -> Stream.ofNullable(it.data));
+    }
+
+    /** Whether a process runs in the group, and not by an operator's mistake. */
+    boolean isOfGroup(EtcdProcess process) {
+        return process.machine.inGroup && !strays.contains(process.disk.cluster);
     }
 
     /** Whether the group has expected the instance throughout the last {@code millis}. */
-    boolean expectedSince(InstanceId id, long millis) {
-        return aws.everySince(
+    boolean wasExpectedFor(InstanceId id, long millis) {
+        return aws.heldFor(
                 millis, group -> group.find(id).filter(Instance::expected).isPresent());
     }
 
@@ -212,7 +212,7 @@ final class Simulation implements EtcdModel.Watcher {
     void disturbed() {
         disturbedAt = time.now();
         changed();
-        etcd.stir();
+        etcd.wake();
     }
 
     boolean disturbedSince(long moment) {
@@ -267,7 +267,7 @@ final class Simulation implements EtcdModel.Watcher {
         List<PeerUrl> own = urls.getOrDefault(name, List.of());
         named.put(own.get(0).host(), machine);
         machine.givenName = Optional.of(name);
-        Entry root = etcd.root(Launcher.initial(new PeersFileText(true, name, urls, "operator")));
+        Entry root = etcd.root(new PeersFileText(true, name, urls, "operator").initial());
         machine.data = new DataDisk(root.state().cluster(), BootstrapIds.member(own, "operator"), List.of(), root);
         aws.mark(root.state().cluster().toString());
     }
@@ -295,7 +295,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     private void startProgram(SimulatedInstance machine, Mode mode) {
-        Program program = new Program(this, machine, mode, random.nextLong());
+        Program program = new Program(this, machine, mode, seen -> {});
         machine.programs.add(program);
         if (machine.pausedUntil > time.now()) {
             pause(program, machine.pausedUntil - time.now());
@@ -322,13 +322,13 @@ final class Simulation implements EtcdModel.Watcher {
     void pause(Program program, long millis) {
         note(program.machine.id.value(), "the program is paused");
         program.pause();
-        time.after(millis, () -> goOn(program));
+        time.after(millis, () -> resume(program));
     }
 
-    void goOn(Program program) {
+    void resume(Program program) {
         if (program.paused()) {
             note(program.machine.id.value(), "the program goes on");
-            program.goOn();
+            program.resume();
         }
     }
 
@@ -349,12 +349,6 @@ final class Simulation implements EtcdModel.Watcher {
             program.machine.decider = program;
             launchEtcd(program.machine);
         }
-    }
-
-    void broke(Program program, String how) {
-        check(() -> {
-            throw new Violation("TheProgramNeverBreaks", program + ": " + how);
-        });
     }
 
     /**
@@ -412,80 +406,12 @@ final class Simulation implements EtcdModel.Watcher {
             time.after(200, () -> startEtcd(program.machine));
         }
         if (quiet) {
-            round.decision().ifPresent(decision -> operate(program.machine, decision, round.conditions()));
+            round.decision().ifPresent(decision -> operator.react(program.machine, decision, round.conditions()));
             lookForConvergence();
-            hopeless = time.now() > plan.quietAt() + 60_000 && recovery.needsOperator();
+            needsOperator = time.now() > plan.quietAt() + 60_000 && recovery.needsOperator();
         }
         each(invariant -> invariant.round(program, round));
-    }
-
-    /** Models an operator who fixes the problems that the program reports but cannot fix. */
-    private void operate(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
-        if (decision.reason().rule() == Rule.JOIN_CLUSTER && time.now() > plan.quietAt() + 60_000) {
-            terminateDetachedWithOldData();
-        }
-        boolean stuck = (machine.data != null && machine.data.rolledBack && machine.etcd == null)
-                || decision instanceof Refuse
-                || (decision instanceof Wait wait && wait.until() == Until.SAFE)
-                || conditions.stream().anyMatch(condition -> condition.kind() == Condition.Kind.VOID_BOOTSTRAP)
-                || !plan.dataSeen();
-        if (!stuck || time.now() <= plan.quietAt() + 20_000) {
-            return;
-        }
-        if (recovery.isAllLost() && machine.givenUp.isEmpty()) {
-            String cluster = aws.mark.orElseThrow().cluster();
-            note("operator", "gives up cluster " + cluster + " on " + machine.id);
-            machine.givenUp = Optional.of(cluster);
-            List.copyOf(machine.programs).forEach(this::stop);
-            restart(machine, 1_000);
-            startEtcdLater(machine);
-        }
-        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
-            keepClusterThatReturned();
-        }
-        if (isRestoreBrokenOff(machine)) {
-            new RestoreCommand(this, machine, false).run();
-            return;
-        }
-        if (machine.data != null && isForeign(machine, machine.data)) {
-            note("operator", "stops etcd on " + machine.id + ", moves its data away, and starts the program anew");
-            machine.data = null;
-            reboot(machine);
-        }
-    }
-
-    private void keepClusterThatReturned() {
-        leader().map(leader -> leader.disk.cluster)
-                .filter(aws::isGivenUp)
-                .filter(cluster -> aws.mark
-                        .filter(mark -> mark.forming() && mark.restore().isEmpty())
-                        .isPresent())
-                .ifPresent(cluster -> {
-                    note("operator", "keeps cluster " + cluster + " after all");
-                    aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
-                    aws.mark(cluster.toString());
-                });
-    }
-
-    /**
-     * A detached instance cannot read the mark, so its replaced data starts. Waiting nodes ask the operator to
-     * terminate it.
-     */
-    private void terminateDetachedWithOldData() {
-        aws.machines().stream()
-                .filter(machine -> !machine.inGroup && machine.data != null && aws.isGivenUp(machine.data.cluster))
-                .forEach(aws::terminate);
-    }
-
-    /** Whether the mark names an unfinished restore on this machine or on a lost instance. */
-    private boolean isRestoreBrokenOff(SimulatedInstance machine) {
-        return aws.mark
-                .flatMap(ClusterMark::restore)
-                .filter(restore -> restore.on().equals(machine.id)
-                        || aws.machine(restore.on())
-                                .filter(other -> other.runs() && other.inGroup)
-                                .isEmpty())
-                .isPresent();
+        round.observation().ifPresent(seen -> each(invariant -> invariant.observed(program, seen)));
     }
 
     void reboot(SimulatedInstance machine) {
@@ -493,24 +419,17 @@ final class Simulation implements EtcdModel.Watcher {
         started(machine);
     }
 
-    /** Kills all processes on a machine. */
-    void halt(SimulatedInstance machine) {
+    void killPrograms(SimulatedInstance machine) {
         List.copyOf(machine.programs).forEach(this::stop);
         Optional.ofNullable(machine.restore).ifPresent(RestoreCommand::kill);
+    }
+
+    /** Kills all processes on a machine. */
+    void halt(SimulatedInstance machine) {
+        killPrograms(machine);
         machine.lockedByRestore = false;
         Optional.ofNullable(machine.etcd).ifPresent(etcd::kill);
         disturbed();
-    }
-
-    /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
-    private boolean isForeign(SimulatedInstance machine, DataDisk data) {
-        // The program sets a removed member's data aside if it can read it and decides before each start.
-        boolean operatorsTask = !plan.examinesData();
-        return data.rolledBack
-                || machine.holdsCopy()
-                || leader().filter(leader -> !leader.disk.cluster.equals(data.cluster)
-                                || (operatorsTask && !leader.disk.lists(data.self)))
-                        .isPresent();
     }
 
     InFlight sent(Program program, MembershipChange change, Address via) {
@@ -554,7 +473,12 @@ final class Simulation implements EtcdModel.Watcher {
             return;
         }
         note("etcd", "members are now " + entry.state().members());
-        flight.ifPresent(sent -> each(invariant -> invariant.changed(leader, entry, sent)));
+        flight.ifPresent(sent -> {
+            each(invariant -> invariant.changed(leader, entry, sent));
+            if (sent.change() instanceof Remove remove && remove.member().voter()) {
+                each(invariant -> invariant.removedVoter(leader, entry, sent, remove.member()));
+            }
+        });
     }
 
     @Override
@@ -584,7 +508,7 @@ final class Simulation implements EtcdModel.Watcher {
     private void write() {
         each(Invariant::tick);
         List<EtcdProcess> serving = etcd.processes().stream()
-                .filter(process -> process.ready && !process.frozen && !strays.contains(process.disk.cluster))
+                .filter(process -> process.serves() && !strays.contains(process.disk.cluster))
                 .toList();
         if (!serving.isEmpty()) {
             EtcdProcess via = serving.get(random.nextInt(serving.size()));
@@ -627,16 +551,12 @@ final class Simulation implements EtcdModel.Watcher {
         List<Instance> expected = aws.group().expected();
         boolean atRest = expected.size() == aws.desired
                 && expected.size() == aws.group().instances().size()
-                && aws.machines().stream()
-                        .noneMatch(machine -> machine.runs() && machine.inGroup && machine.notice.isPresent());
+                && aws.inGroup().noneMatch(machine -> machine.runs() && machine.notice.isPresent());
         if (!atRest) {
-            return "the group is not what it is to be";
+            return "the group is still changing";
         }
         for (Member member : members) {
-            boolean serves = member.voter()
-                    && etcd.processes().stream()
-                            .anyMatch(process -> process.self().equals(member.id()) && etcd.healthy(process));
-            if (!serves) {
+            if (member.learner() || etcd.processesOf(member.id()).noneMatch(etcd::healthy)) {
                 return member + " does not serve as a voter";
             }
         }

@@ -124,7 +124,7 @@ final class VirtualTime {
     }
 
     /** Resumes a process, starting with its held actions. */
-    void goOn(Stoppable whose) {
+    void resume(Stoppable whose) {
         whose.stopped = false;
         whose.held.forEach(action -> ready.add(new Task(whose, action)));
         whose.held.clear();

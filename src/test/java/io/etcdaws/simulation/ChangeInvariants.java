@@ -1,0 +1,433 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.membership.Decision;
+import io.etcdaws.membership.Decision.ChangeMembership;
+import io.etcdaws.membership.Instance;
+import io.etcdaws.membership.InstanceId;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Promote;
+import io.etcdaws.membership.MembershipChange.Remove;
+import io.etcdaws.membership.Notice;
+import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.PeerState.Serving;
+import io.etcdaws.membership.Rule;
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.simulation.Plan.Option;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Which membership changes the program may make, and when. */
+record ChangeInvariants(Simulation world) {
+    /** A loss of instances counts as confirmed after this time. */
+    private static final long CONFIRMED_AFTER = 9_000;
+
+    List<Invariant> all() {
+        return List.of(
+                new QuorumIsKept(),
+                new OneChangeAtATime(),
+                new ServingVoterStays(),
+                new ExpectedVoterStays(),
+                new ForeignMemberStays(),
+                new OnlyExpectedInstanceJoins(),
+                new NoJoinAsSecondMember(),
+                new NoJoinOfStrayCluster(),
+                new OneJoinsAtATime(),
+                new LossesAreConfirmed(),
+                new PromotedLearnerHasCaughtUp(),
+                new TheLeadersNodeActs(),
+                new ConvergedClusterIsNotChanged(),
+                new VoterStaysUntilReplaced(),
+                new UnknownInstanceGetsTime());
+    }
+
+    /** No change by the program leaves fewer healthy voters than a quorum. */
+    final class QuorumIsKept extends Invariant {
+        @Override
+        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+            if (world.disturbedSince(flight.blindSince())) {
+                return;
+            }
+            Entry before = Objects.requireNonNull(entry.before());
+            ClusterState state = entry.state();
+            int voters = state.voters().size();
+            boolean growsFromOne =
+                    flight.change() instanceof Add && before.state().voters().size() == 1;
+            int healthy = state.countVoters(it -> !isMoved(it, flight, voters) && world.etcd.reaches(leader, it.id()));
+            if (healthy < state.quorum() && !growsFromOne) {
+                throw violated(flight + " left " + healthy + " healthy of " + voters + " voters");
+            }
+        }
+
+        /** If the quorum needs the updated member, as in a cluster of two, it must be reachable at its new URL. */
+        private boolean isMoved(Member voter, InFlight flight, int voters) {
+            return flight.change() instanceof MembershipChange.Update update
+                    && update.member().id().equals(voter.id())
+                    && (voters > 2
+                            || world.etcd
+                                    .processesOf(voter.id())
+                                    .map(EtcdProcess::address)
+                                    .noneMatch(update.peerUrl().host()::equals));
+        }
+    }
+
+    /** No change is sent while another copy of the program has a change in flight. */
+    final class OneChangeAtATime extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            world.inFlight.stream()
+                    .filter(other -> !other.equals(flight) && other.program().alive())
+                    // A paused program keeps its connection open, and etcd may answer long before it resumes.
+                    .filter(other -> !other.program().pausedSince(other.sentAt()))
+                    // While the database is full, some changes need no lock.
+                    .filter(other -> !world.api.fullSince(other.blindSince()))
+                    .findFirst()
+                    .ifPresent(other -> {
+                        throw violated(flight + " was sent while there was " + other);
+                    });
+        }
+    }
+
+    /** A member that serves is never removed by another node, whatever AWS says of its instance. */
+    final class ServingVoterStays extends Invariant {
+        @Override
+        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+            if (world.disturbedSince(flight.blindSince()) || flight.program().missedSince(flight.blindSince())) {
+                return;
+            }
+            MemberId id = voter.id();
+            // This includes a member that is only isolated from the node that removed it.
+            boolean living = world.etcd
+                    .processesOf(id)
+                    .filter(EtcdProcess::serves)
+                    // Unknown to EC2 and cut off from the leader, a member looks like a terminated one.
+                    .filter(each -> !each.machine.namedLikeAnInstance || world.etcd.reaches(leader, id))
+                    // An undetectable copy may serve at an address that no node probes.
+                    .filter(each -> each.disk.original == null || world.plan.dataSeen())
+                    .anyMatch(each -> each.machine != flight.machine());
+            // A node may remove its own member. ACopyNeverStarts covers a copy that serves elsewhere.
+            if (living && !flight.machine().hasDataOf(id)) {
+                throw violated(flight + " removed a member that serves");
+            }
+        }
+    }
+
+    /** A voter is never removed by another node while its instance is expected and running. */
+    final class ExpectedVoterStays extends Invariant {
+        @Override
+        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+            boolean expected = InstanceId.fromName(voter.name())
+                    .flatMap(world.aws::machine)
+                    .filter(machine -> machine != flight.machine())
+                    .filter(machine -> machine.runs() && machine.bootedAt < flight.observedSince())
+                    .filter(machine -> world.wasExpectedFor(machine.id, MAX_AGE) && voter.isAt(machine.address))
+                    .isPresent();
+            if (expected && world.calls.awsIsAccurate() && !world.disturbedSince(flight.blindSince())) {
+                throw violated(flight + " removed a voter whose instance runs, and is wanted by its group");
+            }
+        }
+    }
+
+    /** A member that belongs to none of the group's instances is never removed. */
+    final class ForeignMemberStays extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            if (flight.change() instanceof Remove remove
+                    && !flight.machine().hasDataOf(remove.member().id())
+                    && world.aws.machines().stream()
+                            .noneMatch(machine -> remove.member().isAt(machine.address))
+                    && !remove.member().name().isEmpty()
+                    && InstanceId.fromName(remove.member().name()).isEmpty()) {
+                throw violated(flight + " removes a member that is somebody else's");
+            }
+        }
+    }
+
+    /** An instance that its group no longer expects does not join. */
+    final class OnlyExpectedInstanceJoins extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            boolean leaves = world.aws.heldFor(
+                    flight.sentAt() - flight.observedSince(),
+                    group -> group.find(flight.machine().id)
+                            .filter(instance -> !instance.expected())
+                            .isPresent());
+            if (leaves && flight.change() instanceof Add && world.calls.awsIsAccurate()) {
+                throw violated(flight + " was sent by an instance that leaves its group");
+            }
+        }
+    }
+
+    /**
+     * A node is not added while its etcd runs as another member or has another member's data. It could not start as the
+     * new member.
+     */
+    static final class NoJoinAsSecondMember extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            EtcdProcess own = flight.machine().etcd;
+            boolean runs = own != null && !own.frozen && own.startedAt < flight.observedSince();
+            if (runs
+                    && flight.change() instanceof Add add
+                    && add.peerUrl().host().equals(flight.machine().address)) {
+                throw violated(flight + " was sent while an etcd runs there as something else");
+            }
+        }
+
+        @Override
+        void round(Program program, Round round) {
+            boolean joins =
+                    round.decision().orElse(null) instanceof ChangeMembership made && made.change() instanceof Add;
+            if (joins && round.observation().orElseThrow().dataDirectory().holdsData()) {
+                throw violated(program + " joins over the data of something else");
+            }
+        }
+    }
+
+    /** No node joins a cluster that was started by mistake while a member of the group's own cluster is visible. */
+    final class NoJoinOfStrayCluster extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            Optional<EtcdProcess> asked = world.etcd.at(flight.via());
+            boolean stray = flight.change() instanceof Add
+                    && asked.filter(process -> world.strays.contains(process.disk.cluster))
+                            .isPresent();
+            long since = flight.observedSince();
+            // A node cannot ask a member whose address AWS gets wrong.
+            if (!stray
+                    || world.calls.awsMixes
+                    || world.disturbedSince(since)
+                    || flight.program().missedSince(since)) {
+                return;
+            }
+            boolean seen = world.etcd.processes().stream()
+                    .filter(process -> world.isOfGroup(process) && process.disk.decided() && !process.frozen)
+                    .anyMatch(process -> world.network.connected(flight.machine().address, process.address()));
+            if (seen) {
+                throw violated(flight + " joins a stray cluster while a member of another is there");
+            }
+        }
+    }
+
+    /** No node is added while another added member has not started. Each would invalidate the other's list. */
+    final class OneJoinsAtATime extends Invariant {
+        private final Map<MemberId, Long> addedAt = new HashMap<>();
+
+        @Override
+        void committed(EtcdProcess leader, Entry entry) {
+            entry.state().members().forEach(member -> addedAt.putIfAbsent(member.id(), world.time.now()));
+        }
+
+        @Override
+        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+            if (!(flight.change() instanceof Add)) {
+                return;
+            }
+            for (Member other : Objects.requireNonNull(entry.before()).state().members()) {
+                if (!other.started() && addedAt.getOrDefault(other.id(), Long.MAX_VALUE) < flight.blindSince()) {
+                    throw violated(flight + " was added while " + other + " has not started");
+                }
+            }
+        }
+    }
+
+    /** After the group loses several instances at once, nothing changes until every loss is confirmed. */
+    final class LossesAreConfirmed extends Invariant {
+        private final Map<Program, Set<InstanceId>> believed = new HashMap<>();
+        private final Map<Program, Long> losses = new HashMap<>();
+
+        @Override
+        void round(Program program, Round round) {
+            if (round.observation().isEmpty() || world.plan.has(Option.ONE_SHOT)) {
+                return;
+            }
+            Set<InstanceId> seen = round.observation().get().group().expected().stream()
+                    .map(Instance::id)
+                    .collect(Collectors.toSet());
+            Set<InstanceId> lost = new HashSet<>(believed.getOrDefault(program, Set.of()));
+            lost.removeAll(seen);
+            long since = losses.getOrDefault(program, world.time.now());
+            if (lost.size() < 2 || world.time.now() - since >= CONFIRMED_AFTER) {
+                believed.put(program, seen);
+                losses.remove(program);
+                return;
+            }
+            losses.put(program, since);
+            lost.removeIf(id -> !world.wasExpectedFor(id, AwsModel.REMEMBERED));
+            // Until the program has settled, decisions only use EC2's answer about each single instance.
+            boolean relevant = lost.size() >= 2 && program.settledBefore;
+            Decision decision = round.decision().orElse(null);
+            // Leaving depends only on the node's own metadata.
+            if (relevant
+                    && decision != null
+                    && acts(decision)
+                    && decision.reason().rule() != Rule.LEAVE_CLUSTER) {
+                throw violated(program + " acted on an answer that lacks " + lost + ": " + decision.reason());
+            }
+        }
+
+        private static boolean acts(Decision decision) {
+            return decision instanceof Decision.ChangeMembership
+                    || decision instanceof Decision.WritePeersFile
+                    // During a restore, a node only confirms that it holds no old data itself.
+                    || (decision instanceof Decision.WriteMark write
+                            && write.mark().restore().isEmpty());
+        }
+    }
+
+    /** A learner is only promoted if it serves and has caught up with the leader. */
+    final class PromotedLearnerHasCaughtUp extends Invariant {
+        private static final int MOST_BEHIND = 1_000;
+
+        @Override
+        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+            if (!(flight.change() instanceof Promote promote) || world.disturbedSince(flight.blindSince())) {
+                return;
+            }
+            boolean hasCaughtUp = world.etcd
+                    .processesOf(promote.member().id())
+                    .anyMatch(it -> it.serves() && leader.disk.lastIndex() - it.disk.lastIndex() <= MOST_BEHIND);
+            if (!hasCaughtUp) {
+                throw violated(flight + " gave a vote to a learner that is not in step");
+            }
+        }
+    }
+
+    /** If the leader's node can make a pending change, the other nodes wait for their turn. */
+    final class TheLeadersNodeActs extends Invariant {
+        private static final Set<Rule> OF_THE_LEADER =
+                Set.of(Rule.PROMOTE_LEARNER, Rule.REMOVE_STUCK_LEARNER, Rule.CORRECT_PEER_URL);
+
+        @Override
+        void round(Program program, Round round) {
+            EtcdProcess own = program.machine.etcd;
+            if (!(round.decision().orElse(null) instanceof ChangeMembership change)
+                    || !OF_THE_LEADER.contains(change.reason().rule())
+                    || own == null
+                    || world.plan.has(Option.ONE_SHOT)) {
+                return;
+            }
+            Optional<MemberId> leader = change.basis().leader();
+            boolean leads = leader.equals(Optional.of(own.self()));
+            boolean young = world.time.now() - program.startedAt < Program.TAKE_OVER_AFTER.toMillis();
+            // If a disk was copied, the leader may be the copy, on a machine outside the group.
+            List<SimulatedInstance> nodes = leader.stream()
+                    .flatMap(world.etcd::processesOf)
+                    .map(process -> process.machine)
+                    .toList();
+            // The instance of a member with a DNS name is only known while it serves at the instance's address.
+            boolean known = !world.plan.has(Option.DNS_NAMES)
+                    || nodes.stream()
+                            .allMatch(node ->
+                                    round.observation().orElseThrow().peers().get(node.address) instanceof Serving);
+            boolean wanted = known
+                    && !nodes.isEmpty()
+                    && nodes.stream().allMatch(node -> world.wasExpectedFor(node.id, AwsModel.REMEMBERED));
+            if (!leads && !program.missedSince(program.roundBegan) && young && wanted && world.calls.awsIsAccurate()) {
+                throw violated(program + " acted in the place of the leader's node: " + change.change());
+            }
+        }
+    }
+
+    /** The program does not change a converged cluster. */
+    final class ConvergedClusterIsNotChanged extends Invariant {
+        @Override
+        void sent(InFlight flight) {
+            // A detached instance may still get a termination notice.
+            if (world.convergedFor() >= 0 && flight.machine().notice.isEmpty()) {
+                throw violated(flight + " was sent though all had converged");
+            }
+        }
+    }
+
+    /** A healthy voter held by the terminate hook only leaves when the other voters reach the desired capacity. */
+    final class VoterStaysUntilReplaced extends Invariant {
+        private final Map<SimulatedInstance, Long> endsSince = new HashMap<>();
+        private long electedAt;
+
+        @Override
+        void elected(EtcdProcess leader) {
+            electedAt = world.time.now();
+        }
+
+        @Override
+        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+            SimulatedInstance machine = flight.machine();
+            EtcdProcess own = machine.etcd;
+            boolean leaves = own != null
+                    && own.serves()
+                    // Otherwise the program may have seen its etcd before it had started or found a leader.
+                    && Math.max(own.startedAt, electedAt) < flight.blindSince()
+                    && world.etcd.reaches(leader, own.self())
+                    && own.self().equals(voter.id());
+            boolean held = world.plan.has(Option.HOOKS)
+                    // The program considers its own etcd unhealthy if the probe times out.
+                    && !flight.program().missedSince(flight.observedSince())
+                    && world.calls.awsIsAccurate()
+                    && isTerminating(machine)
+                    && flight.sentAt() - endsSince.getOrDefault(machine, flight.sentAt())
+                            < Program.REPLACE_TIMEOUT.toMillis() - MAX_AGE - Program.INTERVAL.toMillis()
+                    && world.plan.steps().stream()
+                            .noneMatch(step -> step.kind() == Step.Kind.INTERRUPT
+                                    // The group may have been smaller when it decided.
+                                    || (step.kind() == Step.Kind.SCALE_OUT
+                                            && step.at() > flight.sentAt() - 2 * MAX_AGE));
+            int left = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
+            if (leaves && held && !world.disturbedSince(flight.blindSince()) && left < world.aws.desired) {
+                throw violated(flight + " left " + left + " voters of " + world.aws.desired);
+            }
+        }
+
+        @Override
+        void round(Program program, Round round) {
+            if (isTerminating(program.machine)) {
+                endsSince.putIfAbsent(program.machine, world.time.now());
+            }
+        }
+
+        private static boolean isTerminating(SimulatedInstance machine) {
+            return machine.notice
+                    .filter(notice -> notice.kind() == Notice.Kind.TERMINATING)
+                    .isPresent();
+        }
+    }
+
+    /**
+     * A voter whose instance is unknown to EC2 is only removed after a waiting period, counted from when it last
+     * served.
+     */
+    final class UnknownInstanceGetsTime extends Invariant {
+        /** When a program's probes of a host began to fail. They may have been lost while the host still served. */
+        private final Map<Map.Entry<Program, SimulatedInstance>, Long> unanswered = new HashMap<>();
+
+        @Override
+        void observed(Program program, Observation seen) {
+            for (SimulatedInstance host : world.outsiders) {
+                if (seen.peers().get(host.address) instanceof Serving) {
+                    unanswered.remove(Map.entry(program, host));
+                } else if (seen.peers().containsKey(host.address)) {
+                    unanswered.putIfAbsent(Map.entry(program, host), program.roundBegan);
+                }
+            }
+        }
+
+        @Override
+        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+            for (SimulatedInstance host : world.outsiders) {
+                long silentSince = unanswered.getOrDefault(Map.entry(flight.program(), host), flight.sentAt());
+                long waited = flight.sentAt() - Math.min(host.goneSince, silentSince);
+                if (voter.name().equals(host.id.value()) && waited < CONFIRMED_AFTER) {
+                    throw violated(flight + " removed a voter that served shortly before");
+                }
+            }
+        }
+    }
+}

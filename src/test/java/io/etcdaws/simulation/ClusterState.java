@@ -1,0 +1,115 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.membership.Address;
+import io.etcdaws.membership.ClusterId;
+import io.etcdaws.membership.ClusterView;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Remove;
+import io.etcdaws.membership.MembershipChange.Update;
+import io.etcdaws.membership.PeerUrl;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The replicated state of a member.
+ *
+ * @param members sorted by id
+ * @param voters the members that have a vote
+ * @param removed the ids of removed members
+ * @param lock the lock for membership changes, if held
+ */
+record ClusterState(
+        ClusterId cluster, List<Member> members, List<Member> voters, Set<MemberId> removed, Optional<Held> lock) {
+    /** A held lock. The handle identifies its lease, which expires at {@code until}. */
+    record Held(String holder, String handle, long until) {}
+
+    /** A state without removed members or a lock. */
+    static ClusterState of(ClusterId cluster, Stream<Member> members) {
+        return new ClusterState(cluster, List.of(), List.of(), Set.of(), Optional.empty())
+                .withMembers(members, Set.of());
+    }
+
+    Optional<Member> find(MemberId id) {
+        for (Member member : members) {
+            if (member.id().equals(id)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
+    }
+
+    Optional<Member> findAt(PeerUrl url) {
+        return members.stream()
+                .filter(member -> member.peerUrls().contains(url))
+                .findFirst();
+    }
+
+    int quorum() {
+        return ClusterView.quorumOf(voters.size());
+    }
+
+    int countVoters(Predicate<Member> which) {
+        int count = 0;
+        for (Member voter : voters) {
+            count += which.test(voter) ? 1 : 0;
+        }
+        return count;
+    }
+
+    boolean hasQuorumOf(Predicate<Member> which) {
+        return countVoters(which) >= quorum();
+    }
+
+    /** The state after a member has published its name and client URL. */
+    ClusterState published(MemberId id, String name, Address address) {
+        List<String> clientUrls = List.of("http://" + address + ":2379");
+        return find(id).map(old -> with(new Member(id, name, old.peerUrls(), clientUrls, old.learner())))
+                .orElse(this);
+    }
+
+    /** The state after a membership change. A change that no longer applies has no effect. */
+    ClusterState changed(MembershipChange change, Function<PeerUrl, MemberId> newId) {
+        if (change instanceof Add add) {
+            Member added = new Member(newId.apply(add.peerUrl()), "", List.of(add.peerUrl()), List.of(), add.learner());
+            return removed.contains(added.id()) || findAt(add.peerUrl()).isPresent() ? this : with(added);
+        }
+        Member old = change.changedMember().flatMap(this::find).orElse(null);
+        if (old == null) {
+            return this;
+        }
+        if (change instanceof Remove) {
+            Set<MemberId> gone = new HashSet<>(removed);
+            gone.add(old.id());
+            return withMembers(others(old.id()), gone);
+        }
+        // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
+        List<PeerUrl> urls = change instanceof Update update ? List.of(update.peerUrl()) : old.peerUrls();
+        return with(new Member(old.id(), old.name(), urls, old.clientUrls(), false));
+    }
+
+    private ClusterState with(Member member) {
+        return withMembers(Stream.concat(others(member.id()), Stream.of(member)), removed);
+    }
+
+    private Stream<Member> others(MemberId id) {
+        return members.stream().filter(member -> !member.id().equals(id));
+    }
+
+    private ClusterState withMembers(Stream<Member> changed, Set<MemberId> gone) {
+        List<Member> all = changed.sorted(Comparator.comparing(Member::id)).toList();
+        return new ClusterState(cluster, all, all.stream().filter(Member::voter).toList(), gone, lock);
+    }
+
+    ClusterState withLock(Optional<Held> held) {
+        return new ClusterState(cluster, members, voters, removed, held);
+    }
+}

@@ -1,0 +1,229 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.membership.ClusterId;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MemberId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The program loses no data. */
+record DataInvariants(Simulation world) {
+    List<Invariant> all() {
+        return List.of(
+                new NoWriteIsLost(), new ACopyNeverStarts(), new OnlyALostClusterIsReplaced(), new NeededDataStays());
+    }
+
+    /** A write that was acknowledged is in the log of every later leader, as long as a disk with it is left. */
+    final class NoWriteIsLost extends Invariant {
+        @Nullable
+        private Entry acknowledged;
+
+        private final Map<MemberId, DataDisk> first = new HashMap<>();
+
+        /** Whether a copy has started. {@link ACopyNeverStarts} judges whether the program could have known. */
+        private boolean copyStarted;
+
+        @Override
+        void launches(SimulatedInstance machine) {
+            copyStarted |= machine.data != null && machine.data.original != null;
+        }
+
+        @Override
+        void acknowledged(Entry entry) {
+            if (acknowledged == null
+                    || !entry.state().cluster().equals(acknowledged.state().cluster())
+                    || entry.index() > acknowledged.index()) {
+                acknowledged = entry;
+            }
+        }
+
+        @Override
+        void elected(EtcdProcess leader) {
+            Entry written = acknowledged;
+            if (written == null
+                    || !leader.disk.cluster.equals(written.state().cluster())
+                    || Objects.requireNonNull(leader.disk.last).holds(written)) {
+                return;
+            }
+            boolean left = world.survivingDisks().anyMatch(disk -> disk.last != null && disk.last.holds(written));
+            if (left
+                    && !copyStarted
+                    && !world.recovery.diskRolledBack()
+                    && !world.recovery.diskLostUnseen()
+                    && !(world.aws.mark.isEmpty() && isBornAgain(leader.disk.cluster))) {
+                throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
+            }
+        }
+
+        @Override
+        void ready(EtcdProcess process) {
+            first.putIfAbsent(process.self(), process.disk);
+        }
+
+        /** Whether the group has reused the addresses of the initial cluster, and so has the same ids again. */
+        private boolean isBornAgain(ClusterId cluster) {
+            return world.machines().stream()
+                    .flatMap(machine -> Optional.ofNullable(machine.data).stream())
+                    .filter(disk -> disk.cluster.equals(cluster))
+                    .anyMatch(disk -> first.getOrDefault(disk.self, disk) != disk);
+        }
+    }
+
+    /** An etcd never starts with data that was copied from another node: two members with one id would vote. */
+    final class ACopyNeverStarts extends Invariant {
+        private final Map<EtcdProcess, Long> readyAt = new HashMap<>();
+        private final Set<DataDisk> started = new HashSet<>();
+
+        @Override
+        void launches(SimulatedInstance machine) {
+            // The program only detects a copy if it can read the data directory and decides before each start.
+            boolean looked = world.plan.examinesData();
+            if (looked && (machine.holdsCopy() || originalServes(machine))) {
+                throw violated("etcd starts on " + machine + " with data that was copied from another node");
+            }
+        }
+
+        @Override
+        void ready(EtcdProcess process) {
+            readyAt.put(process, world.time.now());
+        }
+
+        /**
+         * Whether the original was visibly serving before the copy first started, regardless of the note beside the
+         * copy.
+         */
+        private boolean originalServes(SimulatedInstance machine) {
+            DataDisk data = machine.data;
+            if (data == null || data.original == null || !started.add(data)) {
+                return false;
+            }
+            Program decider = Objects.requireNonNull(machine.decider);
+            return machine.inGroup
+                    && world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(decider.startedAt)
+                    && !decider.missedSince(decider.startedAt)
+                    && !decider.pausedSince(decider.startedAt)
+                    && !world.disturbedSince(decider.startedAt)
+                    && world.etcd.processes().stream()
+                            .filter(process ->
+                                    process.disk == data.original && !process.frozen && process.machine.inGroup)
+                            .filter(process -> readyAt.getOrDefault(process, Long.MAX_VALUE) < decider.startedAt)
+                            .anyMatch(process -> world.network.connected(machine.address, process.address()));
+        }
+    }
+
+    /**
+     * Without {@code --replace}, a restore never replaces a serving cluster, unless a quorum has lost its data. Serving
+     * means that it served both when the group was marked and when the first node gave it up.
+     */
+    final class OnlyALostClusterIsReplaced extends Invariant {
+        private final List<Long> commits = new ArrayList<>();
+        private boolean gaveUpQuorum;
+
+        @Override
+        void committed(EtcdProcess leader, Entry entry) {
+            if (world.isOfGroup(leader)) {
+                commits.add(world.time.now());
+            }
+        }
+
+        @Override
+        void setsAside(SimulatedInstance machine) {
+            gaveUpQuorum |= Optional.ofNullable(machine.data)
+                    .flatMap(data -> world.recovery.newestState(data.cluster))
+                    .filter(state -> state.countVoters(voter -> hasDataOf(machine, voter)) > 0)
+                    .filter(state -> othersWithData(state, machine) + 1 == state.quorum())
+                    .isPresent();
+        }
+
+        @Override
+        void restores(ClusterId cluster, boolean replace, long markedAt) {
+            boolean before = commits.stream().anyMatch(at -> at <= markedAt && at > markedAt - MAX_AGE);
+            if (!replace && gaveUpQuorum && before && commits.stream().anyMatch(at -> at > markedAt + MAX_AGE)) {
+                throw violated("cluster " + cluster + " replaces one that served");
+            }
+        }
+    }
+
+    /** The program never gives up data that the quorum needs. */
+    final class NeededDataStays extends Invariant {
+        private final Set<ClusterId> served = new HashSet<>();
+
+        @Override
+        void ready(EtcdProcess process) {
+            served.add(process.disk.cluster);
+        }
+
+        @Override
+        void released(Program program) {
+            if (world.aws.desired > 0) {
+                check(program.machine, program + " lets its instance end");
+            }
+        }
+
+        @Override
+        void expires(SimulatedInstance machine) {
+            long since = world.time.now() - AwsModel.HOOK_TIMEOUT / 2;
+            boolean couldExtend = world.calls.awsIsAccurate()
+                    && !world.calls.awsFailedSince(since)
+                    && machine.periodic().stream()
+                            .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
+            if (couldExtend) {
+                check(machine, "the terminate hook of " + machine + " expires");
+            }
+        }
+
+        @Override
+        void setsAside(SimulatedInstance machine) {
+            check(machine, "the data on " + machine + " is set aside");
+        }
+
+        private void check(SimulatedInstance machine, String what) {
+            DataDisk data = machine.data;
+            if (data == null
+                    || !served.contains(data.cluster)
+                    || data.rolledBack
+                    || world.recovery.diskLostUnseen()
+                    || machine.holdsCopy()
+                    || servesElsewhere(data)
+                    || world.strays.contains(data.cluster)
+                    || isReplaced(data)) {
+                return;
+            }
+            ClusterState state = world.recovery.newestState(data.cluster).orElse(null);
+            if (state != null && state.find(data.self).isPresent() && othersWithData(state, machine) < state.quorum()) {
+                throw violated(what + " while only " + othersWithData(state, machine) + " of "
+                        + state.voters().size() + " voters have their data elsewhere");
+            }
+        }
+
+        /** Whether the same member serves from another disk whose log is at least as long. */
+        private boolean servesElsewhere(DataDisk data) {
+            return world.etcd
+                    .processesOf(data.self)
+                    .anyMatch(it -> it.ready && it.disk != data && it.disk.lastIndex() >= data.lastIndex());
+        }
+
+        private boolean isReplaced(DataDisk data) {
+            return world.aws.isGivenUp(data.cluster)
+                    || world.aws.isMarked(mark -> mark.restore().isPresent() && !mark.names(data.cluster));
+        }
+    }
+
+    /** Counts the other voters that still have their data. */
+    private int othersWithData(ClusterState state, SimulatedInstance machine) {
+        return state.countVoters(voter ->
+                !hasDataOf(machine, voter) && world.survivingDisks().anyMatch(it -> it.self.equals(voter.id())));
+    }
+
+    private static boolean hasDataOf(SimulatedInstance machine, Member voter) {
+        return !machine.state.terminal() && machine.hasDataOf(voter.id());
+    }
+}

@@ -1,0 +1,95 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.Condition;
+import io.etcdaws.membership.Decision;
+import io.etcdaws.membership.Decision.Refuse;
+import io.etcdaws.membership.Decision.Until;
+import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.InstanceId;
+import io.etcdaws.membership.Rule;
+import java.util.List;
+import java.util.Optional;
+
+/** Models an operator who fixes the problems that the program reports but cannot fix. */
+record Operator(Simulation world) {
+    void react(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
+        if (decision.reason().rule() == Rule.JOIN_CLUSTER && world.time.now() > world.plan.quietAt() + 60_000) {
+            terminateDetachedWithOldData();
+        }
+        boolean stuck = (machine.data != null && machine.data.rolledBack && machine.etcd == null)
+                || decision instanceof Refuse
+                || (decision instanceof Wait wait && wait.until() == Until.SAFE)
+                || conditions.stream().anyMatch(condition -> condition.kind() == Condition.Kind.VOID_BOOTSTRAP)
+                || !world.plan.dataSeen();
+        if (!stuck || world.time.now() <= world.plan.quietAt() + 20_000) {
+            return;
+        }
+        if (world.recovery.isAllLost() && machine.givenUp.isEmpty()) {
+            String cluster = world.aws.mark.orElseThrow().cluster();
+            world.note("operator", "gives up cluster " + cluster + " on " + machine.id);
+            machine.givenUp = Optional.of(cluster);
+            List.copyOf(machine.programs).forEach(world::stop);
+            world.restart(machine, 1_000);
+            world.startEtcdLater(machine);
+        }
+        if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
+            keepClusterThatReturned();
+        }
+        if (isRestoreBrokenOff(machine)) {
+            new RestoreCommand(world, machine, false).run();
+            return;
+        }
+        if (machine.data != null && isForeign(machine, machine.data)) {
+            world.note(
+                    "operator", "stops etcd on " + machine.id + ", moves its data away, and starts the program anew");
+            machine.data = null;
+            world.reboot(machine);
+        }
+    }
+
+    private void keepClusterThatReturned() {
+        world.leader()
+                .map(leader -> leader.disk.cluster)
+                .filter(world.aws::isGivenUp)
+                .filter(cluster -> world.aws.isMarked(
+                        mark -> mark.forming() && mark.restore().isEmpty()))
+                .ifPresent(cluster -> {
+                    world.note("operator", "keeps cluster " + cluster + " after all");
+                    world.aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
+                    world.aws.mark(cluster.toString());
+                });
+    }
+
+    /**
+     * A detached instance cannot read the mark, so its replaced data starts. Waiting nodes ask the operator to
+     * terminate it.
+     */
+    private void terminateDetachedWithOldData() {
+        world.aws.machines().stream()
+                .filter(machine ->
+                        !machine.inGroup && machine.data != null && world.aws.isGivenUp(machine.data.cluster))
+                .forEach(world.aws::terminate);
+    }
+
+    /** Whether the mark names an unfinished restore on this machine or on a lost instance. */
+    private boolean isRestoreBrokenOff(SimulatedInstance machine) {
+        Optional<InstanceId> on = world.aws.mark.flatMap(ClusterMark::restore).map(ClusterMark.Restore::on);
+        return on.isPresent()
+                && world.aws
+                        .inGroup()
+                        .noneMatch(other -> other != machine && other.runs() && other.id.equals(on.get()));
+    }
+
+    /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
+    private boolean isForeign(SimulatedInstance machine, DataDisk data) {
+        // The program sets a removed member's data aside if it can read it and decides before each start.
+        boolean operatorsTask = !world.plan.examinesData();
+        return data.rolledBack
+                || machine.holdsCopy()
+                || world.leader()
+                        .filter(leader -> !leader.disk.cluster.equals(data.cluster)
+                                || (operatorsTask && !leader.disk.lists(data.self)))
+                        .isPresent();
+    }
+}

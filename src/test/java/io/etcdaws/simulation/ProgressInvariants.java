@@ -1,0 +1,67 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.simulation.Plan.Option;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The group makes progress. */
+record ProgressInvariants(Simulation world) {
+    List<Invariant> all() {
+        return List.of(new RoundsTakeTime(), new IntactDataServesAgain(), new ConvergesInTheEnd());
+    }
+
+    /** The program never runs rounds in a busy loop. */
+    final class RoundsTakeTime extends Invariant {
+        private static final int MOST_AT_ONCE = 100;
+
+        private long at;
+        private int rounds;
+
+        @Override
+        void round(Program program, Round round) {
+            long now = world.time.now();
+            rounds = now == at ? rounds + 1 : 1;
+            at = now;
+            if (rounds > MOST_AT_ONCE) {
+                throw violated(program + " looks again and again without a pause");
+            }
+        }
+    }
+
+    /** After all faults have stopped, a cluster soon serves if running machines have a quorum of intact disks. */
+    final class IntactDataServesAgain extends Invariant {
+        private static final long SOON = 60_000;
+
+        private long missingSince = -1;
+
+        @Override
+        void tick() {
+            long now = world.time.now();
+            if (!world.recovery.isDueToServe()) {
+                missingSince = -1;
+            } else if (missingSince < 0) {
+                missingSince = now;
+            } else if (now - missingSince > SOON) {
+                throw violated(
+                        "a quorum of intact disks runs, and has not served for " + (now - missingSince) / 1000 + " s");
+            }
+        }
+    }
+
+    /** After all faults have stopped, the members match the group within a bounded time. */
+    final class ConvergesInTheEnd extends Invariant {
+        @Override
+        void over() {
+            boolean excused =
+                    world.plan.has(Option.ONE_SHOT) || world.convergedFor() >= 0 || world.recovery.needsOperator();
+            if (!excused) {
+                String rounds = world.aws.machines().stream()
+                        .flatMap(machine -> machine.programs.stream())
+                        .map(it -> "\n  " + it + ": " + (it.last == null ? "nothing yet" : Transcript.round(it.last)))
+                        .collect(Collectors.joining());
+                throw violated("after " + Simulation.PATIENCE / 1000 + " s: " + world.notConverged() + rounds);
+            }
+        }
+    }
+}
