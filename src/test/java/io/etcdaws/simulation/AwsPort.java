@@ -146,7 +146,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
 
     private <T> CompletionStage<T> call(String action, Supplier<T> question, boolean overNetwork) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        if (!program.calls()) {
+        if (!program.countCall()) {
             return answer;
         }
         long there = overNetwork ? world.calls.awsLatency() : 2;
@@ -163,7 +163,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
                 program.deliverAfter(back, () -> answer.completeExceptionally(failure));
             }
         });
-        program.calls();
+        program.countCall();
         return answer;
     }
 }

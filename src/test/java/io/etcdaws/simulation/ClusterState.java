@@ -7,6 +7,7 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerUrl;
@@ -78,22 +79,37 @@ record ClusterState(
 
     /** The state after a membership change. A change that no longer applies has no effect. */
     ClusterState changed(MembershipChange change, Function<PeerUrl, MemberId> newId) {
-        if (change instanceof Add add) {
-            Member added = new Member(newId.apply(add.peerUrl()), "", List.of(add.peerUrl()), List.of(), add.learner());
-            return removed.contains(added.id()) || findAt(add.peerUrl()).isPresent() ? this : with(added);
-        }
-        Member old = change.changedMember().flatMap(this::find).orElse(null);
-        if (old == null) {
-            return this;
-        }
-        if (change instanceof Remove) {
-            Set<MemberId> gone = new HashSet<>(removed);
-            gone.add(old.id());
-            return withMembers(others(old.id()), gone);
-        }
-        // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
-        List<PeerUrl> urls = change instanceof Update update ? List.of(update.peerUrl()) : old.peerUrls();
-        return with(new Member(old.id(), old.name(), urls, old.clientUrls(), false));
+        return change.accept(new MembershipChange.Visitor<ClusterState>() {
+            @Override
+            public ClusterState on(Add add) {
+                MemberId id = newId.apply(add.peerUrl());
+                Member added = new Member(id, "", List.of(add.peerUrl()), List.of(), add.learner());
+                return removed.contains(id) || findAt(add.peerUrl()).isPresent() ? ClusterState.this : with(added);
+            }
+
+            @Override
+            public ClusterState on(Remove remove) {
+                Set<MemberId> gone = new HashSet<>(removed);
+                find(remove.member().id()).ifPresent(member -> gone.add(member.id()));
+                return withMembers(others(remove.member().id()), gone);
+            }
+
+            @Override
+            public ClusterState on(Promote promote) {
+                return asVoter(promote.member().id(), Member::peerUrls);
+            }
+
+            @Override
+            public ClusterState on(Update update) {
+                // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
+                return asVoter(update.member().id(), old -> List.of(update.peerUrl()));
+            }
+        });
+    }
+
+    private ClusterState asVoter(MemberId id, Function<Member, List<PeerUrl>> urls) {
+        return find(id).map(old -> with(new Member(id, old.name(), urls.apply(old), old.clientUrls(), false)))
+                .orElse(this);
     }
 
     private ClusterState with(Member member) {

@@ -22,7 +22,7 @@ final class DiskPort implements PeersFile, LocalFiles {
     @Override
     public boolean write(String text) throws IOException {
         SimulatedInstance machine = program.machine;
-        if (!program.calls() || machine.fileUnwritable) {
+        if (!program.countCall() || machine.fileUnwritable) {
             throw new IOException("the disk is full");
         }
         if (text.equals(machine.peersFile)) {
@@ -30,13 +30,13 @@ final class DiskPort implements PeersFile, LocalFiles {
         }
         machine.peersFile = text;
         world.wrote(program, text);
-        program.calls();
+        program.countCall();
         return true;
     }
 
     @Override
     public void checkWritable() throws IOException {
-        program.calls();
+        program.countCall();
         if (program.machine.fileUnwritable) {
             throw new IOException("the disk is full");
         }
@@ -54,7 +54,7 @@ final class DiskPort implements PeersFile, LocalFiles {
 
     @Override
     public Found look() {
-        program.calls();
+        program.countCall();
         SimulatedInstance machine = program.machine;
         boolean early = world.time.now() - machine.allowedAt < EARLY;
         Optional<InstanceId> hardware = world.plan.seed() % 2 == 0 ? Optional.of(machine.id) : Optional.empty();
@@ -90,7 +90,7 @@ final class DiskPort implements PeersFile, LocalFiles {
     @Override
     public void claim(InstanceId instance) {
         DataDisk disk = program.machine.data;
-        if (disk != null && program.calls()) {
+        if (disk != null && program.countCall()) {
             disk.writtenOn = instance;
         }
     }
@@ -102,7 +102,7 @@ final class DiskPort implements PeersFile, LocalFiles {
 
     @Override
     public boolean endEtcd() {
-        if (program.calls()) {
+        if (program.countCall()) {
             world.endEtcd(program.machine);
         }
         return program.machine.etcd == null;
@@ -110,7 +110,7 @@ final class DiskPort implements PeersFile, LocalFiles {
 
     @Override
     public String setAside() throws IOException {
-        if (program.machine.etcd != null || !program.calls()) {
+        if (program.machine.etcd != null || !program.countCall()) {
             throw new IOException("an etcd has it open");
         }
         world.setAside(program);

@@ -38,9 +38,9 @@ final class EtcdPort implements EtcdClient {
     @Override
     public CompletionStage<PeerState> probe(Endpoint peer, Duration deadline) {
         CompletableFuture<PeerState> answer = new CompletableFuture<>();
-        program.calls();
+        program.countCall();
         if (changing) {
-            program.changes();
+            program.countCallOfChange();
         }
         long patience = deadline.toMillis() - 100;
         long there = world.calls.etcdLatency();
@@ -133,11 +133,11 @@ final class EtcdPort implements EtcdClient {
 
     private <T> CompletionStage<T> askProcess(Endpoint via, Function<EtcdProcess, CompletableFuture<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        if (!program.calls()) {
+        if (!program.countCall()) {
             return answer;
         }
         if (changing) {
-            program.changes();
+            program.countCallOfChange();
         }
         Address to = world.resolve(via.address());
         world.time.after(Program.CHANGE_TIMEOUT.toMillis(), () -> fail(answer, Kind.TIMED_OUT, "no answer in time"));
@@ -145,7 +145,7 @@ final class EtcdPort implements EtcdClient {
             world.time.after(world.calls.etcdLatency(), () -> arrive(to, question, answer));
         }
         // The program may also crash directly after sending.
-        program.calls();
+        program.countCall();
         return answer;
     }
 

@@ -50,12 +50,12 @@ final class Faults {
                 world.restart(machine, millis);
             }
             case CRASH_AT_CALL -> machine.programs.forEach(program -> program.crashAfter(step.amount()));
-            case PAUSE -> machine.programs.forEach(program -> world.pause(program, millis));
+            case PAUSE -> machine.programs.forEach(program -> program.pause(millis));
             case PAUSE_IN_CHANGE ->
                 machine.programs.forEach(program -> program.pauseInChange(step.amount() % CALLS_OF_A_CHANGE, millis));
             case PAUSE_MACHINE -> {
                 machine.pausedUntil = world.time.now() + millis;
-                machine.programs.forEach(program -> world.pause(program, millis));
+                machine.programs.forEach(program -> program.pause(millis));
                 freeze(machine, millis);
             }
             case CLOCK_JUMP -> {
@@ -340,7 +340,7 @@ final class Faults {
             for (Program program : machine.programs) {
                 program.crashAfter(-1);
                 program.pauseInChange(-1, 0);
-                world.resume(program);
+                program.resume();
             }
         }
         world.disturbed();

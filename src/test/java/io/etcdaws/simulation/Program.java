@@ -211,14 +211,14 @@ final class Program {
     }
 
     /** Counts a call of a membership change. */
-    void changes() {
+    void countCallOfChange() {
         if (alive && callsUntilPause >= 0 && callsUntilPause-- == 0) {
-            world.pause(this, pause);
+            pause(pause);
         }
     }
 
     /** Counts a call. Returns whether the program is still alive to make it. */
-    boolean calls() {
+    boolean countCall() {
         if (alive && callsUntilCrash >= 0 && callsUntilCrash-- == 0) {
             world.crash(this);
         }
@@ -238,24 +238,26 @@ final class Program {
         world.time.after(millis, () -> deliver(answer));
     }
 
-    void pause() {
+    /** Pauses the program. It resumes later, unaware of the pause. */
+    void pause(long millis) {
+        world.note(machine.id.value(), "the program is paused");
         pausedAt = world.time.now();
         world.time.stop(process);
-    }
-
-    boolean paused() {
-        return process.stopped();
+        world.time.after(millis, this::resume);
     }
 
     /** Resumes the program and delivers everything that arrived during the pause. */
     void resume() {
-        pausedAt = world.time.now();
-        world.time.resume(process);
+        if (process.stopped()) {
+            world.note(machine.id.value(), "the program goes on");
+            pausedAt = world.time.now();
+            world.time.resume(process);
+        }
     }
 
     /** Whether it has been paused at any time since that moment. */
     boolean pausedSince(long moment) {
-        return paused() || pausedAt >= moment;
+        return process.stopped() || pausedAt >= moment;
     }
 
     /** Kills the program, so that it receives nothing more. */
@@ -285,7 +287,7 @@ final class Program {
     }
 
     /** The guards that fired in this round but not in the previous one. */
-    Set<Guard> newly(Set<Guard> fired) {
+    Set<Guard> newlyFired(Set<Guard> fired) {
         Set<Guard> newly = EnumSet.noneOf(Guard.class);
         newly.addAll(fired);
         newly.removeAll(firedBefore);

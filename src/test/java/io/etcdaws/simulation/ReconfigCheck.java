@@ -6,6 +6,7 @@ import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
+import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.PeerUrl;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Models {@code strict-reconfig-check}: a member checks a membership change against its own view before proposing it.
  */
-final class ReconfigCheck {
+final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdException>> {
     private static final String TOO_FEW_STARTED = "re-configuration failed due to not enough started members";
 
     private final EtcdModel etcd;
@@ -33,20 +34,18 @@ final class ReconfigCheck {
     }
 
     Optional<EtcdException> refusal(MembershipChange change) {
-        if (change instanceof Add add) {
-            return add(add);
-        }
-        Optional<Member> member = change.changedMember().flatMap(state::find);
-        if (member.isEmpty()) {
-            return refuse(Kind.NOT_FOUND, "member not found");
-        }
-        if (change instanceof Update update) {
-            return duplicate(update.peerUrl(), member.get());
-        }
-        return change instanceof Remove ? remove(member.get()) : promote(member.get());
+        boolean unknown =
+                change.changedMember().filter(id -> state.find(id).isEmpty()).isPresent();
+        return unknown ? refuse(Kind.NOT_FOUND, "member not found") : change.accept(this);
     }
 
-    private Optional<EtcdException> add(Add add) {
+    @Override
+    public Optional<EtcdException> on(Update update) {
+        return duplicate(update.peerUrl(), state.find(update.member().id()).orElseThrow());
+    }
+
+    @Override
+    public Optional<EtcdException> on(Add add) {
         long started = started(voters);
         boolean restoring = voters.size() == 1 && started == 1;
         if (!add.learner() && !restoring && started < ClusterView.quorumOf(voters.size() + 1)) {
@@ -61,7 +60,9 @@ final class ReconfigCheck {
         return duplicate(add.peerUrl(), null).or(() -> notNowIf(second, "too many learner members in cluster"));
     }
 
-    private Optional<EtcdException> remove(Member member) {
+    @Override
+    public Optional<EtcdException> on(Remove remove) {
+        Member member = state.find(remove.member().id()).orElseThrow();
         if (member.learner()) {
             return Optional.empty();
         }
@@ -77,7 +78,9 @@ final class ReconfigCheck {
         return notNowIf(etcd.connectedVoters(self) - 1 < 1 + (voters.size() - 1) / 2, "unhealthy cluster");
     }
 
-    private Optional<EtcdException> promote(Member member) {
+    @Override
+    public Optional<EtcdException> on(Promote promote) {
+        Member member = state.find(promote.member().id()).orElseThrow();
         if (member.voter()) {
             return refuse(Kind.NOT_A_LEARNER, "can only promote a learner member");
         }

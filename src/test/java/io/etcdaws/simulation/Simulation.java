@@ -298,7 +298,7 @@ final class Simulation implements EtcdModel.Watcher {
         Program program = new Program(this, machine, mode, seen -> {});
         machine.programs.add(program);
         if (machine.pausedUntil > time.now()) {
-            pause(program, machine.pausedUntil - time.now());
+            program.pause(machine.pausedUntil - time.now());
         }
     }
 
@@ -315,20 +315,6 @@ final class Simulation implements EtcdModel.Watcher {
         stop(program);
         if (program.isPeriodic()) {
             restart(program.machine, 2_000 + random.nextLong(8_000));
-        }
-    }
-
-    /** Pauses the program. It resumes later, unaware of the pause. */
-    void pause(Program program, long millis) {
-        note(program.machine.id.value(), "the program is paused");
-        program.pause();
-        time.after(millis, () -> resume(program));
-    }
-
-    void resume(Program program) {
-        if (program.paused()) {
-            note(program.machine.id.value(), "the program goes on");
-            program.resume();
         }
     }
 
@@ -397,7 +383,7 @@ final class Simulation implements EtcdModel.Watcher {
     // Events.
 
     void round(Program program, Round round) {
-        coverage.round(round, program.policy(), program.newly(Guard.fired()));
+        coverage.round(round, program.policy(), program.newlyFired(Guard.fired()));
         if (transcript != null) {
             note(program.machine.id.value(), Transcript.round(round));
         }
