@@ -1,5 +1,6 @@
 package io.etcdaws;
 
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Continuity;
@@ -49,10 +50,7 @@ public final class Samples {
                 JoinAs.AUTO,
                 Duration.ofMinutes(1),
                 Optional.empty(),
-                periodic
-                        ? Optional.of(new Policy.Periodic(
-                                Duration.ofMinutes(5), Duration.ofMinutes(30), Duration.ofSeconds(90)))
-                        : Optional.empty());
+                periodic ? Optional.of(Defaults.PERIODIC.build()) : Optional.empty());
     }
 
     public static Policy policy(
@@ -61,17 +59,13 @@ public final class Samples {
             Duration removeAfter,
             Optional<String> givenUp,
             Optional<Policy.Periodic> periodic) {
-        return new Policy(
-                role,
-                joinAs,
-                Duration.ofSeconds(5),
-                removeAfter,
-                Duration.ofSeconds(10),
-                "http",
-                2380,
-                givenUp,
-                "etcd-cluster",
-                periodic);
+        return Defaults.POLICY
+                .with("role", role)
+                .with("joinAs", joinAs)
+                .with("removeAfter", removeAfter)
+                .with("givenUp", givenUp)
+                .with("periodic", periodic)
+                .build();
     }
 
     public static Address address(int last) {

@@ -1,6 +1,7 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
@@ -23,22 +24,22 @@ final class TestSettings {
     Duration timeout = Duration.ofSeconds(20);
 
     AwsSettings build() {
-        return new AwsSettings(
-                metadataEndpoint,
-                metadataV1Allowed,
-                timeout,
-                region,
-                groupName,
-                proxyGroup,
-                byTag,
-                ipFamily,
-                "etcd-aws:cluster-id",
-                Optional.of("etcd-launch"),
-                Optional.empty(),
-                timeout,
-                3,
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(20),
-                Duration.ofSeconds(5));
+        return Defaults.AWS
+                .with("metadataEndpoint", metadataEndpoint)
+                .with("metadataV1Allowed", metadataV1Allowed)
+                .with("metadataTimeout", timeout)
+                .with("region", region)
+                .with("groupName", groupName)
+                .with("proxyGroup", proxyGroup)
+                .with("byTag", byTag)
+                .with("ipFamily", ipFamily)
+                .with("launchHook", Optional.of("etcd-launch"))
+                .with("terminateHook", Optional.empty())
+                .with("callTimeout", timeout)
+                .with("maxAttempts", 3)
+                .with("backoffBase", Duration.ofSeconds(1))
+                .with("backoffMax", Duration.ofSeconds(20))
+                .with("scanMaxAge", Duration.ofSeconds(5))
+                .build();
     }
 }

@@ -12,12 +12,9 @@ import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.Rule;
-import io.etcdaws.peersfile.PeersFileFormat;
-import io.etcdaws.peersfile.PeersFileSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class PlanReportTest {
@@ -56,7 +53,6 @@ final class PlanReportTest {
         return new PlanReport(
                 decision,
                 observation,
-                new PeersFileSettings(
-                        Path.of("/etc/peers"), PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.empty()));
+                Defaults.PEERS_FILE.with("path", Path.of("/etc/peers")).build());
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.etcd;
 
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.etcd.EtcdSettings.ApiChoice;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,21 +30,18 @@ final class SettingsBuilder {
 
     EtcdSettings build() {
         Optional<String> user = password.map(file -> "root");
-        Optional<Path> token = Optional.empty();
-        return new EtcdSettings(
-                scheme,
-                scheme,
-                2379,
-                2380,
-                api,
-                ca,
-                certificate,
-                key,
-                insecure,
-                user,
-                password,
-                token,
-                timeout,
-                timeout);
+        return Defaults.ETCD
+                .with("clientScheme", scheme)
+                .with("peerScheme", scheme)
+                .with("api", api)
+                .with("caFile", ca)
+                .with("certFile", certificate)
+                .with("keyFile", key)
+                .with("insecureSkipVerify", insecure)
+                .with("username", user)
+                .with("passwordFile", password)
+                .with("probeTimeout", timeout)
+                .with("changeTimeout", timeout)
+                .build();
     }
 }

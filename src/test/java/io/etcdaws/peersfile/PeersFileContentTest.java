@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.InitialCluster.State;
@@ -206,11 +207,18 @@ final class PeersFileContentTest {
     }
 
     private static String content(InitialCluster cluster, PeersFileFormat format) {
-        return PeersFileContent.of(cluster, new PeersFileSettings(PATH, format, false, "http", 2379, Optional.empty()));
+        var settings = Defaults.PEERS_FILE.with("path", PATH).with("format", format);
+        return PeersFileContent.of(cluster, settings.build());
     }
 
     private static String extended(InitialCluster cluster, PeersFileFormat format, Optional<Path> dataDirectory) {
-        return PeersFileContent.of(cluster, new PeersFileSettings(PATH, format, true, "https", 2379, dataDirectory));
+        var settings = Defaults.PEERS_FILE
+                .with("path", PATH)
+                .with("format", format)
+                .with("extended", true)
+                .with("clientScheme", "https")
+                .with("dataDirectory", dataDirectory);
+        return PeersFileContent.of(cluster, settings.build());
     }
 
     private static String assertRefused(InitialCluster cluster, PeersFileFormat format) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.InitialCluster.State;
@@ -182,7 +183,7 @@ final class PeersFileWriterTest {
     }
 
     private Result ask(Command command) {
-        var settings = new PeersFileSettings(path, PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.empty());
+        var settings = Defaults.PEERS_FILE.with("path", path).build();
         OneThread.KIT
                 .spawn(PeersFileWriter.create(FilesystemPeersFile.at(path), settings))
                 .tell(command);

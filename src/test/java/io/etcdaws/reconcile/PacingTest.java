@@ -2,6 +2,7 @@ package io.etcdaws.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,16 +16,12 @@ class PacingTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static ReconcileSettings settings(Mode mode, Duration interval) {
-        return new ReconcileSettings(
-                mode,
-                TIMEOUT,
-                interval,
-                Duration.ofSeconds(2),
-                Duration.ofMillis(100),
-                Duration.ofMillis(500),
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(10),
-                3);
+        return Defaults.RECONCILE
+                .with("mode", mode)
+                .with("timeout", TIMEOUT)
+                .with("interval", interval)
+                .with("refusals", 3)
+                .build();
     }
 
     private static Pacing pacing(Mode mode, Duration interval) {

@@ -20,6 +20,7 @@ import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.MembershipChanger.Apply;
@@ -112,16 +113,16 @@ abstract class ReconcilerFixture {
     /** Starts a run; nobody has answered anything yet. */
     ActorRef<Reconciler.Command> spawn(Mode mode) {
         Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
-        ReconcileSettings settings = new ReconcileSettings(
-                mode,
-                TIMEOUT,
-                INTERVAL,
-                Duration.ofSeconds(2),
-                PAUSES.get(0),
-                PAUSES.get(PAUSES.size() - 1),
-                REFUSAL_DELAY,
-                REFUSAL_DELAY,
-                REFUSALS);
+        ReconcileSettings settings = Defaults.RECONCILE
+                .with("mode", mode)
+                .with("timeout", TIMEOUT)
+                .with("interval", INTERVAL)
+                .with("pollDelay", PAUSES.get(0))
+                .with("pollDelayMax", PAUSES.get(PAUSES.size() - 1))
+                .with("refusalDelay", REFUSAL_DELAY)
+                .with("refusalDelayMax", REFUSAL_DELAY)
+                .with("refusals", REFUSALS)
+                .build();
         Reconciler.Services services = new Reconciler.Services(
                 metadata.ref(),
                 subscriber -> {

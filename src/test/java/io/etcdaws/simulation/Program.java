@@ -5,13 +5,13 @@ import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.cli.SystemMonotonicClock;
 import io.etcdaws.etcd.ElapsedTime;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy;
-import io.etcdaws.peersfile.PeersFileFormat;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.Audit;
@@ -25,7 +25,6 @@ import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.simulation.Plan.Option;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,25 +57,14 @@ final class Program {
     static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(40);
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
     static final Path FILE = Path.of("/etc/sysconfig/etcd-peers");
-    private static final PeersFileSettings FILE_SETTINGS = new PeersFileSettings(
-            FILE, PeersFileFormat.SYSTEMD, false, "http", 2379, Optional.of(Path.of("/var/lib/etcd")));
-    private static final AwsSettings AWS_SETTINGS = new AwsSettings(
-            URI.create("http://169.254.169.254"),
-            false,
-            Duration.ofSeconds(3),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            AwsSettings.IpFamily.AUTO,
-            "etcd-aws:cluster-id",
-            Optional.of("launch"),
-            Optional.of("terminate"),
-            Duration.ofSeconds(10),
-            6,
-            Duration.ofMillis(200),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(2));
+    private static final PeersFileSettings FILE_SETTINGS = Defaults.PEERS_FILE
+            .with("path", FILE)
+            .with("dataDirectory", Optional.of(Path.of("/var/lib/etcd")))
+            .build();
+    private static final AwsSettings AWS_SETTINGS = Defaults.AWS
+            .with("launchHook", Optional.of("launch"))
+            .with("terminateHook", Optional.of("terminate"))
+            .build();
 
     final SimulatedInstance machine;
     final long startedAt;
@@ -158,21 +146,23 @@ final class Program {
                 REMOVE_AFTER,
                 machine.givenUp,
                 mode == Mode.PERIODIC
-                        ? Optional.of(new Policy.Periodic(LEARNER_TIMEOUT, REPLACE_TIMEOUT, TAKE_OVER_AFTER))
+                        ? Optional.of(Defaults.PERIODIC
+                                .with("learnerTimeout", LEARNER_TIMEOUT)
+                                .with("replaceTimeout", REPLACE_TIMEOUT)
+                                .with("takeOverAfter", TAKE_OVER_AFTER)
+                                .build())
                         : Optional.empty());
     }
 
     private static ReconcileSettings settings(Mode mode) {
-        return new ReconcileSettings(
-                mode,
-                Duration.ofMinutes(5),
-                INTERVAL,
-                AWS_SETTINGS.scanMaxAge(),
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(4),
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(10),
-                5);
+        return Defaults.RECONCILE
+                .with("mode", mode)
+                .with("interval", INTERVAL)
+                .with("lookUpMaxAge", AWS_SETTINGS.scanMaxAge())
+                .with("pollDelay", Duration.ofSeconds(2))
+                .with("pollDelayMax", Duration.ofSeconds(4))
+                .with("refusals", 5)
+                .build();
     }
 
     /** The wall clock, which may jump at any time. */
