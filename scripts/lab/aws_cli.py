@@ -5,8 +5,6 @@ Each start takes a second of CPU time to load code and AWS service models. This 
 `aws` into the directory, and forks for each call of it. It ends with its parent. Start it without AWS variables.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import io

@@ -12,7 +12,6 @@ import random
 import re
 import shutil
 import signal
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -25,17 +24,18 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from statistics import median, quantiles
 from typing import Any
 
 import botocore
 
 from server import Aws
+from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until
 
-ROOT = Path(__file__).resolve().parents[2]
-JAR = ROOT / "target/etcd-aws.jar"
 SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
-LAUNCHER = ROOT / "scripts/etcd-aws"
 PORTS = "2379,2380"
+AWS_CLI = Path(sys.executable).with_name("aws")
+KEYS = {"AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab"}
 
 
 @dataclass
@@ -75,12 +75,13 @@ def measure(command: list[str], environment: dict[str, str]) -> Run:
     return Run(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
 
 
-def median(values: list[float]) -> float:
-    return statistics.median(values)
-
-
 def spread(values: list[float]) -> str:
     return f"{median(values):.2f} ({min(values):.2f}–{max(values):.2f})"
+
+
+def compared(what: str, reach: float, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
+    ours, reference = values[kind], values["reference"]
+    return Row(what, reach, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}")
 
 
 class Lab:
@@ -93,13 +94,9 @@ class Lab:
 
     def certify(self) -> None:
         """Creates a certificate for the emulated AWS, and a CA bundle with it for the AWS CLI."""
-        subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=127.0.0.1",
-             "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", self.work / "aws.key", "-out", self.work / "aws.pem"],
-            check=True, capture_output=True,
-        )  # fmt: skip
-        export = "openssl pkcs12 -export -in aws.pem -inkey aws.key -out aws.p12 -passout pass:benchmark"
-        subprocess.run(export.split(), cwd=self.work, check=True)
+        create = "req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=127.0.0.1 -addext subjectAltName=IP:127.0.0.1 -keyout aws.key -out aws.pem"
+        export = "pkcs12 -export -in aws.pem -inkey aws.key -out aws.p12 -passout pass:benchmark"
+        run("sh", "-ec", f"cd {self.work}; openssl {create}; openssl {export}")
         # Includes the default bundle, so that the CLI reads as many certificates as with real AWS.
         (self.work / "bundle.pem").write_text(Path(botocore.__file__).with_name("cacert.pem").read_text() + (self.work / "aws.pem").read_text())
 
@@ -108,19 +105,11 @@ class Lab:
         store = self.work / f"cacerts-{Path(java).name}"
         if not store.exists():
             shutil.copy(Path(java) / "lib/security/cacerts", store)
-            subprocess.run(
-                [f"{java}/bin/keytool", "-importcert", "-noprompt", "-alias", "lab", "-file", self.work / "aws.pem",
-                 "-keystore", store, "-storepass", "changeit"],
-                check=True, capture_output=True,
-            )  # fmt: skip
+            run(f"{java}/bin/keytool", "-importcert", "-noprompt", "-file", self.work / "aws.pem", "-keystore", store, "-storepass", "changeit")
         return f"-Djavax.net.ssl.trustStore={store}"
 
-    def start(self, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
-        options = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL, **options}
-        process = subprocess.Popen(command, **options)
-        self.stack.callback(process.wait)
-        self.stack.callback(process.kill)
-        return process
+    def start(self, command: list[str]) -> subprocess.Popen[bytes]:
+        return self.stack.enter_context(running(*command))
 
     def group(self, size: int) -> list[dict[str, str]]:
         """Starts an emulated AWS with a new group. Returns the instances in the order of the peers file."""
@@ -131,17 +120,11 @@ class Lab:
 
     def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
         """Starts a cluster on these instances and waits until all members are healthy."""
-        urls = [f"{each['id']}=http://{each['address']}:2380" for each in instances]
-        started = []
+        members = ",".join(f"{each['id']}=http://{each['address']}:2380" for each in instances)
+        commands = [etcd_command("ETCD_36", each["id"], each["data"], f"http://{each['address']}", members) for each in instances]
+        started = [self.start([*command, f"--quota-backend-bytes={8 << 30}"]) for command in commands]
         for each in instances:
-            client, peer = (f"http://{each['address']}:{port}" for port in PORTS.split(","))
-            started.append(self.start([
-                f"{os.environ['ETCD_36']}/bin/etcd", "--name", each["id"], "--data-dir", each["data"],
-                "--initial-cluster", ",".join(urls), "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--quota-backend-bytes", str(8 << 30),
-            ]))  # fmt: skip
-        for each in instances:
-            wait_until(lambda: healthy(each["address"]), 60)
+            wait_until(lambda: healthy(each["address"]), "etcd is healthy")
         return started
 
     def bucket(self) -> str:
@@ -155,9 +138,8 @@ class Lab:
             "-master.volumeSizeLimitMB=1000", "-s3", "-s3.port=8333", f"-s3.config={users}",
         ])  # fmt: skip
         url = f"http://{address}:8333"
-        create = [str(Path(sys.executable).parent / "aws"), "--endpoint-url", url, "s3", "mb", "s3://backups"]
-        environment = {"PATH": os.environ["PATH"], "AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab", "AWS_DEFAULT_REGION": "us-east-1"}
-        wait_until(lambda: subprocess.run(create, env=environment, capture_output=True).returncode == 0, 60, 1)
+        create = [AWS_CLI, "--region", "us-east-1", "--endpoint-url", url, "s3", "mb", "s3://backups"]
+        wait_until(lambda: subprocess.run(create, env=KEYS, capture_output=True).returncode == 0, "the S3 server answers")
         return url
 
     def environment(self, node: dict[str, str], java: str, **more: str) -> dict[str, str]:
@@ -166,11 +148,10 @@ class Lab:
         return {
             "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "HOME": str(self.work),
             "AWS_ENDPOINT_URL": self.url, "AWS_CA_BUNDLE": str(self.work / "bundle.pem"),
-            "AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab",
             "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata, "METADATA": metadata,
             "ETCD_AWS_PEERS_FILE_PATH": str(peers_file), "PEERS_FILE": str(peers_file),
             "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(JAR), "JVM_SETTINGS": "/dev/null",
-            "JVM_ARCHIVE": str(self.archive(java)), "JVM_OPTIONS": self.trust(java), **more,
+            "JVM_ARCHIVE": str(self.archive(java)), "JVM_OPTIONS": self.trust(java), **KEYS, **more,
         }  # fmt: skip
 
     def forget_last_start(self) -> None:
@@ -216,7 +197,7 @@ class Program:
         return found["count"], found["sum"]
 
     def await_rounds(self, number: int, seconds: float, pause: float = 0.2) -> tuple[float, float]:
-        wait_until(lambda: self.rounds()[0] >= number, seconds, pause)
+        wait_until(lambda: self.rounds()[0] >= number, f"round {number}", seconds, pause)
         return self.rounds()
 
     def resident(self) -> float:
@@ -243,19 +224,9 @@ def healthy(address: str) -> bool:
         return False
 
 
-def wait_until(condition: Callable[[], bool], seconds: float, pause: float = 0.01) -> float:
-    """Returns the time at which the condition became true."""
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            sys.exit(f"not within {seconds} s: {condition}")
-        time.sleep(pause)
-    return time.monotonic()
-
-
 def javas() -> tuple[str, str]:
     """A Java 17 and a Java 25."""
-    default = subprocess.run([LAUNCHER, "--launcher-java"], check=True, capture_output=True, text=True).stdout.split(" ")[0]
+    default = run(LAUNCHER, "--launcher-java").split(" ")[0]
     return default, os.environ["JAVA_25"]
 
 
@@ -283,17 +254,13 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     walls = {kind: [run.wall for run in each] for kind, each in runs.items()}
     cpus = {kind: [run.cpu for run in each] for kind, each in runs.items()}
 
-    def row(what: str, reach: float, kind: str, of: dict[str, list[float]]) -> Row:
-        ratio = median(of[kind]) / median(of["reference"])
-        return Row(what, reach, ratio, "of reference", f"{spread(of[kind])} s; reference {spread(of['reference'])} s")
-
     peak = {kind: median([run.resident for run in each]) for kind, each in runs.items()}
     print("peak resident memory, MB:", {kind: round(value) for kind, value in peak.items()}, file=sys.stderr)
     return [
-        row("one-shot, launcher, JDK 25, wall time", 0.25, "launcher 25", walls),
-        row("one-shot, launcher, JDK 17, wall time", 0.40, "launcher 17", walls),
-        row("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
-        row("one-shot, launcher, JDK 25, CPU time", 0.30, "launcher 25", cpus),
+        compared("one-shot, launcher, JDK 25, wall time", 0.25, "launcher 25", walls),
+        compared("one-shot, launcher, JDK 17, wall time", 0.40, "launcher 17", walls),
+        compared("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
+        compared("one-shot, launcher, JDK 25, CPU time", 0.30, "launcher 25", cpus),
         Row("one-shot with own data, launcher, JDK 25", 0.5, median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
@@ -405,7 +372,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
     size = JAR.stat().st_size / 1e6
-    entries = subprocess.run(["unzip", "-Z1", JAR], check=True, capture_output=True, text=True).stdout.count("\n")
+    entries = run("unzip", "-Z1", JAR).count("\n")
     return [Row("fat jar", 20, size, "MB", f"{entries} entries")]
 
 
@@ -449,11 +416,12 @@ def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
             sys.exit("it did not wait for a quorum")
         for etcd in etcds[1:]:
             etcd.send_signal(signal.SIGCONT)
-        serves = wait_until(lambda: healthy(instances[1]["address"]), 30)
-        written = wait_until(peers_file.exists, 30)
+        wait_until(lambda: healthy(instances[1]["address"]), "the cluster serves", pause=0.01)
+        serves = time.monotonic()
+        wait_until(peers_file.exists, "the peers file exists", pause=0.01)
+        took.append(time.monotonic() - serves)
         if run.wait():
             sys.exit((lab.work / "once.log").read_text())
-        took.append(written - serves)
     return [Row("from a cluster that serves to a waiting node's file", 1, median(took), "s", spread(took))]
 
 
@@ -470,7 +438,7 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
     path = f"{Path(sys.executable).parent}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"
     location = {"ETCD_AWS_SNAPSHOT_LOCATION": "s3://backups/etcd", "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket}
     kinds = {
-        "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), "AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab"}),
+        "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),
         "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, java, **location)),
     }
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
@@ -479,16 +447,12 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
         for kind, (command, environment) in kinds.items():
             with Writer(url) as writer:
                 runs[kind].append(measure(command, environment))
-            writes[kind].append(statistics.quantiles(writer.took, n=100)[98])
+            writes[kind].append(1000 * quantiles(writer.took, n=100)[98])
     walls = {kind: [run.wall for run in each] for kind, each in runs.items()}
 
-    def row(what: str, of: dict[str, list[float]], unit: str) -> Row:
-        ratio = median(of["program"]) / median(of["reference"])
-        return Row(what, 1, ratio, "of reference", f"{spread(of['program'])} {unit}; reference {spread(of['reference'])} {unit}")
-
     return [
-        row(f"snapshot of {options.megabytes} MB to S3", walls, "s"),
-        row("99th percentile of writes meanwhile", {kind: [1000 * each for each in those] for kind, those in writes.items()}, "ms"),
+        compared(f"snapshot of {options.megabytes} MB to S3", 1, "program", walls),
+        compared("99th percentile of writes meanwhile", 1, "program", writes, "ms"),
         Row("its resident memory at most", 150, median([run.resident for run in runs["program"]]), "MB", ""),
     ]
 
@@ -569,7 +533,7 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
     from test_page import Sandbox  # needs Chromium
 
-    sandbox = Sandbox()
+    sandbox = Sandbox(pause=0.1)
     lab.stack.callback(sandbox.close)
     sandbox.wait_healthy()
     took = [sandbox.lose_a_node() for _ in range(options.repetitions)]
@@ -647,7 +611,7 @@ def surroundings() -> dict[str, str]:
         "machine": f"{os.cpu_count()} × {model[1] if model else os.uname().machine}, Linux {os.uname().release}",
         "load": " ".join(f"{load:.1f}" for load in os.getloadavg()),
         "java": ", ".join(release[0] for release in releases if release),
-        "aws": line(str(Path(sys.executable).parent / "aws"), "--version") or line("aws", "--version"),
+        "aws": line(str(AWS_CLI), "--version") or line("aws", "--version"),
     }
 
 
@@ -668,7 +632,7 @@ def main() -> None:
             work = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="etcd-aws-benchmark-")))
             try:
                 rows += ROWS[name](Lab(work, options.network, stack), options)
-            except (SystemExit, OSError, subprocess.SubprocessError) as failure:  # the other rows are still worth having
+            except (SystemExit, AssertionError, OSError, subprocess.SubprocessError) as failure:  # the other rows are still worth having
                 logs = [f"{log}:\n{log.read_text()[-3000:]}" for log in work.glob("*.log")]
                 failures.append("\n".join([f"{name}: {failure}", *logs]))
         # Saves after each row, in case the run is interrupted.

@@ -1,7 +1,5 @@
 """Debian's Chromium, driven through its DevTools protocol. Finds elements as a screen reader does, by role and name."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os
@@ -10,6 +8,8 @@ import tempfile
 import time
 from pathlib import Path
 from typing import Any
+
+from support import wait_until
 
 
 class Browser:
@@ -48,15 +48,13 @@ class Browser:
         while True:
             message = self.read()
             if message.get("id") == self.count:
-                if "error" in message:
-                    raise AssertionError(f"{method}: {message['error']}")
+                assert "error" not in message, f"{method}: {message['error']}"
                 return message["result"]
 
     def read(self) -> dict[str, Any]:
         while b"\0" not in self.buffer:
             part = os.read(self.answers, 1 << 20)
-            if not part:
-                raise AssertionError("the browser has ended")
+            assert part, "the browser has ended"
             self.buffer += part
         message, _, self.buffer = self.buffer.partition(b"\0")
         return json.loads(message)
@@ -64,8 +62,7 @@ class Browser:
     def open(self, url: str, width: int = 1200, height: int = 800, dark: bool = False) -> None:
         self.look(width, height, dark)
         self.call("Page.navigate", url=url)
-        while self.run("location.href + document.readyState") != f"{url}complete":
-            time.sleep(0.05)
+        wait_until(lambda: self.run("location.href + document.readyState") == f"{url}complete", f"{url} is loaded", pause=0.05)
 
     def look(self, width: int, height: int, dark: bool) -> None:
         """Sets the window size and the preferred colour scheme."""
@@ -76,8 +73,7 @@ class Browser:
     def run(self, script: str) -> Any:
         """The value of a JavaScript expression in the page."""
         answer = self.call("Runtime.evaluate", expression=script, returnByValue=True, awaitPromise=True)
-        if "exceptionDetails" in answer:
-            raise AssertionError(f"{script}: {answer['exceptionDetails']}")
+        assert "exceptionDetails" not in answer, f"{script}: {answer['exceptionDetails']}"
         return answer["result"].get("value")
 
     def find(self, role: str, name: str = "") -> list[dict[str, Any]]:
@@ -89,8 +85,7 @@ class Browser:
     def click(self, role: str, name: str) -> None:
         """Clicks in the middle of the only such element, with the mouse, once it has stopped moving."""
         found = self.find(role, name)
-        if len(found) != 1:
-            raise AssertionError(f"{len(found)} elements with role {role} and name {name}")
+        assert len(found) == 1, f"{len(found)} elements with role {role} and name {name}"
         element = found[0]["backendDOMNodeId"]
         self.call("DOM.scrollIntoViewIfNeeded", backendNodeId=element)
         corners: list[float] = []

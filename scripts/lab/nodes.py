@@ -8,6 +8,7 @@ each other over a bridge, and nothing else. Needs root.
 from __future__ import annotations
 
 import atexit
+import contextlib
 import ctypes
 import os
 import shutil
@@ -15,43 +16,19 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 from server import Aws, listen, serve
+from support import PATIENCE_SECONDS, run, wait_until, write
 
-LAB = Path(__file__).resolve().parent
 AWS_ADDRESS, AWS_PORT = "169.254.169.253", 8000
 AWS_URL = f"http://{AWS_ADDRESS}:{AWS_PORT}"
 METADATA_ADDRESS = "169.254.169.254"
+SUBNET = "10.77.0"
 CLONE_NEWNET = 0x40000000
-# Other tests may run at the same time on a machine with two CPUs.
-PATIENCE = 4
 CGROUPS = [path for path in (Path("/sys/fs/cgroup/systemd"), Path("/sys/fs/cgroup/unified")) if path.is_dir()]
-
-
-def run(*command: str | Path, check: bool = True, timeout: float = 300) -> str:
-    """Runs a command and returns its combined stdout and stderr."""
-    result = subprocess.run([str(part) for part in command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout)
-    if check and result.returncode != 0:
-        raise AssertionError(f"{' '.join(map(str, command))} ended with {result.returncode}:\n{result.stdout}")
-    return result.stdout
-
-
-def wait_until(condition: Callable[[], Any], seconds: float, what: str) -> Any:
-    """Returns the condition's first true value. `seconds` is the timeout for an idle machine."""
-    seconds *= PATIENCE
-    deadline = time.monotonic() + seconds
-    while True:
-        found = condition()
-        if found:
-            return found
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.5)  # each check starts processes
 
 
 def ip(command: str) -> None:
@@ -68,8 +45,8 @@ def enter(namespace: str) -> None:
 class Cloud:
     """The emulated AWS, the network of the machines, and the machines."""
 
-    def __init__(self, rootfs: str, group: str, desired: int, subnet: str = "10.77.0") -> None:
-        self.rootfs, self.group, self.subnet = rootfs, group, subnet
+    def __init__(self, rootfs: str, group: str, desired: int) -> None:
+        self.rootfs = rootfs
         self.disks = rootfs  # the overlay layers of new machines, top layer first
         self.prefix = f"ea{os.getpid() % 10000}"
         self.work = Path(tempfile.mkdtemp(prefix="etcd-aws-nodes."))
@@ -80,8 +57,8 @@ class Cloud:
         ip(f"netns add {self.bridge}")
         ip(f"-n {self.bridge} link add br0 type bridge")
         ip(f"-n {self.bridge} link set br0 up")
-        self.plug(self.aws_namespace, "aws", f"{subnet}.253/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
-        self.aws = Aws(group, subnet, desired)
+        self.plug(self.aws_namespace, "aws", f"{SUBNET}.253/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
+        self.aws = Aws(group, SUBNET, desired)
         with ThreadPoolExecutor(initializer=enter, initargs=(self.aws_namespace,)) as inside:
             serve(inside.submit(listen, self.aws.call, AWS_ADDRESS, AWS_PORT).result())
             serve(inside.submit(listen, self.aws.metadata, METADATA_ADDRESS, 80).result())
@@ -113,7 +90,7 @@ class Cloud:
             machine.destroy()
         self.aws.stop()
         for namespace in (self.bridge, self.aws_namespace):
-            run("ip", "netns", "delete", namespace, check=False)
+            run("ip", "netns", "delete", namespace, code=None)
         shutil.rmtree(self.work, ignore_errors=True)
 
 
@@ -132,7 +109,7 @@ class Machine:
         run("mount", "-t", "overlay", "overlay", "-o", options, self.root)
         cloud.plug(self.namespace, f"v{number}", f"{address}/24")
         # As on EC2, the metadata service is link-local, and other networks are behind a router. This router does not exist.
-        ip(f"-n {self.namespace} route add default via {cloud.subnet}.254")
+        ip(f"-n {self.namespace} route add default via {SUBNET}.254")
         ip(f"-n {self.namespace} route add 169.254.169.0/24 dev eth0")
         self.boot()
 
@@ -144,22 +121,15 @@ class Machine:
         command = ["systemd-nspawn", "-q", "-D", str(self.root), "-b", "--register=no", "--keep-unit"]
         command += [f"--machine={self.namespace}", f"--hostname={self.instance}", "--console=pipe", "--kill-signal=SIGRTMIN+3"]
         command += [f"--network-namespace-path=/run/netns/{self.namespace}"]
-        self.console = open(self.directory / "console.log", "a")
-        self.process = subprocess.Popen(
-            ["bash", "-c", enter_cgroups + 'exec "$@"', "bash", *command],
-            stdin=subprocess.DEVNULL,
-            stdout=self.console,
-            stderr=self.console,
-        )
+        with open(self.directory / "console.log", "a") as console:
+            in_cgroups = ["bash", "-c", enter_cgroups + 'exec "$@"', "bash", *command]
+            self.process = subprocess.Popen(in_cgroups, stdin=subprocess.DEVNULL, stdout=console, stderr=console)
         self.cloud.machines[self.instance] = self
-        self.await_boot()
+        wait_until(self.has_booted, f"{self.instance} boots")
 
-    def await_boot(self) -> None:
-        def running() -> bool:
-            assert self.process.poll() is None, (self.directory / "console.log").read_text()[-2000:]
-            return self.try_run("systemctl", "is-system-running").strip() in ("running", "degraded")
-
-        wait_until(running, 60, f"{self.instance} boots")
+    def has_booted(self) -> bool:
+        assert self.process.poll() is None, (self.directory / "console.log").read_text()[-2000:]
+        return self.try_run("systemctl", "is-system-running").strip() in ("running", "degraded")
 
     def init(self) -> str:
         """The process id of its systemd, which changes with each boot."""
@@ -172,11 +142,11 @@ class Machine:
     def command(self, *command: str) -> list[str]:
         return ["nsenter", "-t", self.init() or "0", "-m", "-u", "-i", "-n", "-p", "-C", "--", *command]
 
-    def run(self, *command: str, timeout: float = 300) -> str:
-        return run(*self.command(*command), timeout=timeout)
+    def run(self, *command: str) -> str:
+        return run(*self.command(*command))
 
     def try_run(self, *command: str) -> str:
-        return run(*self.command(*command), check=False)
+        return run(*self.command(*command), code=None)
 
     def start(self, *command: str) -> subprocess.Popen[str]:
         return subprocess.Popen(self.command(*command), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
@@ -186,15 +156,10 @@ class Machine:
         return self.try_run("journalctl", "--no-pager", "-q", "-o", "short-monotonic", *selected)
 
     def put(self, source: str | Path, target: str) -> None:
-        place = self.root / target.lstrip("/")
-        place.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(source, place)
+        shutil.copy(source, self.root / target.lstrip("/"))
 
     def write(self, text: str, target: str, mode: int = 0o644) -> None:
-        place = self.root / target.lstrip("/")
-        place.parent.mkdir(parents=True, exist_ok=True)
-        place.write_text(text)
-        place.chmod(mode)
+        write(self.root / target.lstrip("/"), text, mode)
 
     def take_image(self, image: Path) -> None:
         """Copies this machine's installed software, without its settings and data, as an image for other machines."""
@@ -206,23 +171,16 @@ class Machine:
 
     def reboot(self) -> None:
         self.try_run("systemctl", "reboot")
-        self.process.wait(60 * PATIENCE)  # systemd-nspawn exits on reboot and must be started again
-        self.console.close()
+        self.process.wait(PATIENCE_SECONDS)  # systemd-nspawn exits on reboot and must be started again
         self.boot()
 
-    def crash(self) -> None:
-        """Simulates a power failure by killing the container's systemd. systemd-nspawn then cleans up."""
-        if self.process.poll() is None:
-            init = self.init()
-            if init:
-                os.kill(int(init), signal.SIGKILL)
-            self.process.wait(60 * PATIENCE)
-
     def destroy(self) -> None:
-        self.crash()
-        self.console.close()
-        run("ip", "netns", "delete", self.namespace, check=False)
-        run("umount", self.root, check=False)
+        """Simulates a power failure by killing the container's systemd. systemd-nspawn then cleans up."""
+        if self.process.poll() is None and (init := self.init()):
+            os.kill(int(init), signal.SIGKILL)
+        self.process.wait(PATIENCE_SECONDS)
+        run("ip", "netns", "delete", self.namespace, code=None)
+        run("umount", self.root, code=None)
         for root in CGROUPS:
             remove_cgroup(root / self.namespace)
         self.cloud.machines.pop(self.instance, None)
@@ -230,7 +188,5 @@ class Machine:
 
 def remove_cgroup(cgroup: Path) -> None:
     for path, _, _ in os.walk(cgroup, topdown=False):
-        try:
+        with contextlib.suppress(OSError):  # the kernel clears it later
             os.rmdir(path)
-        except OSError:
-            pass  # the kernel clears it later

@@ -1,12 +1,11 @@
 """Extracts commands from the documentation, so that tests can run them unchanged."""
 
-from __future__ import annotations
-
 import functools
 import re
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from support import ROOT
+
 OTHERS = (ROOT / "docs/deploy-aws.md", ROOT / "docs/tls.md", ROOT / "docs/take-over.md", ROOT / "docs/limits.md")
 
 

@@ -1,7 +1,5 @@
 """AWS for tests in Python. The sandbox serves Auto Scaling, EC2 and the metadata, and moto serves everything else."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import logging
@@ -10,14 +8,14 @@ import re
 import subprocess
 import threading
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 from moto.server import DomainDispatcherApplication, create_backend_app
 from werkzeug import Request, Response
 from werkzeug.serving import BaseWSGIServer, make_server
 
-TARGET = Path(__file__).resolve().parents[2] / "target"
+from support import ARCHIVE, JAR, ROOT
+
 MOTO = DomainDispatcherApplication(create_backend_app)
 logging.disable(logging.WARNING)
 
@@ -26,8 +24,8 @@ class Aws:
     """One auto scaling group with its instances. It never scales by itself, and it ends with this process."""
 
     def __init__(self, group: str, network: str, desired: int, hooks: bool = False) -> None:
-        classes = f"{os.environ.get('DEPLOY_JAR', TARGET / 'etcd-aws.jar')}:{TARGET}/test-classes"
-        java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classes, "io.etcdaws.sandbox.aws.AwsServer"]
+        java = [f"{os.environ['JAVA_25']}/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-XX:AOTCache={ARCHIVE}", "-Xlog:disable"]
+        java += ["--sun-misc-unsafe-memory-access=allow", "-cp", f"{JAR}:{ROOT}/target/test-classes", "io.etcdaws.sandbox.aws.AwsServer"]
         self.process = subprocess.Popen([*java, group, network, str(desired)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.url = self.ask("http")
         self.down = False

@@ -1,24 +1,16 @@
-#!/usr/bin/env python3
-"""Builds the container image and runs it with podman: LAB_PYTHON scripts/lab/test_image.py
-
-Requires DEPLOY_JAR, DEPLOY_JDK_IMAGE, DEPLOY_BASE_IMAGE and podman's configuration in the environment, see test-deploy.
-"""
-
-from __future__ import annotations
+"""Builds the container image and runs it with podman."""
 
 import json
 import os
 import shutil
 import stat
-import subprocess
 import tempfile
-import unittest
 from pathlib import Path
 from typing import Any
 
 from server import Aws
+from support import JAR, ROOT, DirectoryTest, run
 
-ROOT = Path(__file__).resolve().parents[2]
 IMAGE = "localhost/etcd-aws-test"
 NOBODY = 65532
 MEMORY = "128m"
@@ -32,10 +24,7 @@ ARCHIVE_TO_JAR = (2.5, 4)
 def podman(*arguments: str, code: int = 0) -> str:
     # In a directory of its own: podman leaves files in its working directory when a container runs out of memory.
     with tempfile.TemporaryDirectory() as directory:
-        result = subprocess.run(["podman", *arguments], cwd=directory, capture_output=True, text=True, timeout=900)
-    if result.returncode != code:
-        raise AssertionError(f"podman {arguments} ended with {result.returncode}, not {code}:\n{result.stdout}{result.stderr}")
-    return result.stdout + result.stderr
+        return run("env", "--chdir", directory, "podman", *arguments, code=code, timeout=900)
 
 
 def inspect(image: str) -> dict[str, Any]:
@@ -48,7 +37,7 @@ def health_check() -> list[str]:
     return (image.get("HealthCheck") or image["Healthcheck"])["Test"]
 
 
-class ImageTest(unittest.TestCase):
+class ImageTest(DirectoryTest):
     """Runs the image as operators do: `docker run -v /etc/sysconfig/:/etc/sysconfig/ IMAGE --once`."""
 
     @classmethod
@@ -57,7 +46,7 @@ class ImageTest(unittest.TestCase):
         cls.addClassCleanup(cls.aws.stop)
         with tempfile.TemporaryDirectory() as context:
             os.mkdir(f"{context}/target")
-            shutil.copy(os.environ["DEPLOY_JAR"], f"{context}/target/etcd-aws.jar")
+            shutil.copy(JAR, f"{context}/target/etcd-aws.jar")
             podman(
                 "build", "--quiet", "--layers=false", "--isolation=chroot", "--format=docker", "--pull-never", "--file", str(ROOT / "Containerfile"),
                 "--build-arg", f"JDK_IMAGE={os.environ['DEPLOY_JDK_IMAGE']}",
@@ -71,8 +60,7 @@ class ImageTest(unittest.TestCase):
         podman("image", "prune", "--force")
 
     def setUp(self) -> None:
-        self.directory = Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.directory)
+        super().setUp()
         self.directory.chmod(0o755)
 
     def once(self, *options: str, code: int = 0) -> str:
@@ -130,7 +118,3 @@ class ImageTest(unittest.TestCase):
     def test_theHealthCheckSaysNoIfNothingListens(self) -> None:
         command = health_check()[1:]
         podman("run", "--rm", "--no-healthcheck", "--read-only", "--entrypoint", command[0], IMAGE, *command[1:-1], "http://127.0.0.1:9/", code=1)
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

@@ -1,15 +1,9 @@
-#!/usr/bin/env python3
 """Installs the packages of etcd-aws on Debian machines with a real systemd, and breaks them.
-
-    LAB_PYTHON scripts/lab/test_nodes.py     requires ETCD_34 to _37, JAVA_25, DEPLOY_ROOTFS, DEPLOY_PACKAGES, see test-deploy
 
 The tests of a class share their machines and run in numerical order. Each leaves a healthy cluster of three.
 """
 
-from __future__ import annotations
-
 import fcntl
-import hashlib
 import json
 import os
 import re
@@ -17,16 +11,14 @@ import shlex
 import subprocess
 import sys
 import tarfile
-import tempfile
 import time
 import unittest
 from pathlib import Path
 from typing import Any
 
-from nodes import AWS_URL, LAB, Cloud, Machine, run, wait_until
+from nodes import AWS_URL, SUBNET, Cloud, Machine
 from runbooks import block
-
-sys.path.insert(0, str(LAB.parents[1] / "cloudformation/tests"))
+from support import SCRIPTS, run, sha256, wait_until, write
 from test_templates import PSEUDO, Rendering, Template
 
 GROUP = "etcd"
@@ -51,17 +43,12 @@ QUICKER = {
 }
 
 
-def etcd_release(directory: Path, variable: str = "ETCD_35") -> tuple[Path, str]:
+def etcd_release(directory: Path, variable: str) -> tuple[Path, str]:
     """Builds an archive like an etcd release, and returns it with its SHA-256."""
     archive = directory / f"{variable}.tar.gz"
-    binaries = {binary.name: binary for binary in (Path(os.environ[variable]) / "bin").iterdir()}
-    if variable == "ETCD_36":
-        # A real release includes etcdutl, so use that of 3.5 if the lab's build has none. The snapshot format is the same.
-        binaries.setdefault("etcdutl", Path(os.environ["ETCD_35"]) / "bin/etcdutl")
-    with tarfile.open(archive, "w:gz", compresslevel=1) as tar:
-        for binary in binaries.values():
-            tar.add(binary, f"etcd-linux-amd64/{binary.name}")
-    return archive, hashlib.sha256(archive.read_bytes()).hexdigest()
+    with tarfile.open(archive, "w:gz", compresslevel=0) as tar:
+        tar.add(f"{os.environ[variable]}/bin", "etcd-linux-amd64")
+    return archive, sha256(archive)
 
 
 class Nodes(unittest.TestCase):
@@ -74,9 +61,9 @@ class Nodes(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.directory = tempfile.TemporaryDirectory()
-        cls.etcd, cls.etcd_sum = etcd_release(Path(cls.directory.name), cls.release)
         cls.cloud = Cloud(os.environ["DEPLOY_ROOTFS"], GROUP, 3)
+        cls.addClassCleanup(cls.cloud.close)
+        cls.etcd, cls.etcd_sum = etcd_release(cls.cloud.work, cls.release)
         cls.nodes = []
         cls.use_image()
         cls.nodes += cls.cloud.boot(*cls.cloud.aws.instances[len(cls.nodes) :])
@@ -95,18 +82,12 @@ class Nodes(unittest.TestCase):
                 (machine,) = cls.nodes
                 cls.prepare(machine)
                 cls.install_package(machine)
-                command = ["etcd-aws", "setup", "--no-start", "--etcd", "/root/etcd.tar.gz", "--etcd-sha256", cls.etcd_sum]
-                machine.run(*command, timeout=300)
+                machine.run("etcd-aws", "setup", "--no-start", "--etcd", "/root/etcd.tar.gz", "--etcd-sha256", cls.etcd_sum)
                 machine.run("cp", "/var/cache/etcd-aws/classes.jsa", "/root")
                 for unit, lines in QUICKER.items():
                     machine.write(f"[Service]\n{lines}\n", f"/usr/local/lib/systemd/system/{unit}.service.d/quicker.conf")
                 machine.take_image(image)
         cls.cloud.disks = f"{image}:{java}:{cls.cloud.rootfs}"
-
-    @classmethod
-    def tearDownClass(cls) -> None:
-        cls.cloud.close()
-        cls.directory.cleanup()
 
     def run(self, result: unittest.TestResult | None = None) -> unittest.TestResult | None:
         started = time.monotonic()
@@ -155,22 +136,17 @@ class Nodes(unittest.TestCase):
     def is_healthy(self, machine: Machine) -> bool:
         return "is healthy" in machine.try_run(*self.etcdctl_command("--command-timeout=2s", "endpoint", "health"))
 
-    def await_healthy(self, *machines: Machine, seconds: float = 60) -> None:
-        for machine in machines:
-            wait_until(lambda: self.is_healthy(machine), seconds, f"etcd on {machine.instance} is healthy")
-        expected = {machine.instance for machine in machines}
-        wait_until(lambda: set(self.members(machines[0])) == expected, seconds, f"the members are {expected}")
+    def await_service(self) -> None:
+        for node in self.nodes:
+            wait_until(lambda: self.is_healthy(node), f"etcd on {node.instance} is healthy")
 
-    def remove(self, machine: Machine, member: str) -> None:
-        # etcd rejects membership changes for a few seconds after a member starts.
-        wait_until(lambda: "removed from cluster" in machine.try_run(*self.etcdctl_command("member", "remove", member)), 30,
-                   f"{member} is removed")
-
-    def peers_file(self, machine: Machine) -> str:
-        return machine.run("cat", "/etc/sysconfig/etcd-peers")
+    def await_healthy(self) -> None:
+        self.await_service()
+        expected = {node.instance for node in self.nodes}
+        wait_until(lambda: set(self.members(self.nodes[0])) == expected, f"the members are {expected}")
 
     def await_message(self, machine: Machine, text: str) -> None:
-        wait_until(lambda: text in machine.journal("etcd"), 30, f"etcd's unit logs: {text}")
+        wait_until(lambda: text in machine.journal("etcd"), f"etcd's unit logs: {text}")
 
 
 class TakeoverTest(Nodes):
@@ -189,7 +165,7 @@ class TakeoverTest(Nodes):
             node.run("systemctl", "--no-block", "start", "etcd")
         self.await_service()
         self.nodes[0].run(*self.etcdctl_command("put", "from", "before"))
-        before = self.member_ids()
+        before = set(self.members(self.nodes[1]).values())
         cluster = f"{self.etcdctl(self.nodes[0], 'endpoint', 'status')[0]['Status']['header']['cluster_id']:x}"
         tag = block("Set the mark", "create-or-update-tags").replace("GROUP", GROUP).replace("Value=ID", f"Value={cluster}")
         self.cloud.aws_cli(tag)
@@ -200,16 +176,10 @@ class TakeoverTest(Nodes):
                 node.run("sh", "-ec", move.replace("OLD_DIRECTORY", "/data/etcd"))
             node.run("sh", "-ec", install)
             self.await_service()
-        self.await_healthy(*self.nodes)
-        self.assertEqual(before, self.member_ids())
+        self.await_healthy()
+        self.assertEqual(before, set(self.members(self.nodes[1]).values()))
         self.assertIn("before", self.nodes[2].run(*self.etcdctl_command("get", "from")))
         self.assertIn(cluster, self.mark())
-
-    def await_service(self) -> None:
-        wait_until(lambda: all(map(self.is_healthy, self.nodes)), 60, "all members serve")
-
-    def member_ids(self) -> set[str]:
-        return {line.split(",")[0] for line in self.nodes[1].run(*self.etcdctl_command("member", "list")).splitlines()}
 
 
 class SecureNodes(Nodes):
@@ -243,11 +213,10 @@ class SecureNodes(Nodes):
         """Runs commands of docs/runbooks.md on a machine."""
         # etcdctl's default timeouts are too short for a busy machine.
         variables |= {"ETCDCTL_COMMAND_TIMEOUT": "30s", "ETCDCTL_DIAL_TIMEOUT": "10s"}
-        exports = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in variables.items())
-        return machine.run("bash", "-ec", f"{exports}{block('Start here', 'ETCDCTL_CACERT')}{commands}")
+        return run(*machine.command("bash", "-ec", block("Start here", "ETCDCTL_CACERT") + commands), **variables)
 
 
-class RunbookTest(SecureNodes):
+class RunbooksTest(SecureNodes):
     """Tests docs/runbooks.md. The other classes and test_scripts.py cover the remaining runbooks."""
 
     role = "once"
@@ -259,25 +228,22 @@ class RunbookTest(SecureNodes):
 
     def test_1_aClusterOf34WithTlsForms(self) -> None:
         self.install(*self.nodes)
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         self.assertEqual("/opt/etcd-aws/java (Java 25)\n", self.nodes[0].run("etcd-aws", "--launcher-java"))  # the machine also has Java 17
-        self.assertIn("=https://", self.peers_file(self.nodes[0]))
+        self.assertIn("=https://", self.nodes[0].run("cat", "/etc/sysconfig/etcd-peers"))
         self.etcdctl(self.nodes[0], "put", "greeting", "hello")
         plain = self.nodes[0].try_run("curl", "-sS", "-k", f"https://{self.nodes[1].address}:2379/version")
         self.assertNotIn("etcdserver", plain)  # a client certificate is required
 
-    def upgrade(self, variable: str, command: str, succeeds: bool = True) -> str:
+    def upgrade(self, variable: str, command: str, code: int = 0) -> str:
         """Runs a runbook command locally, with an ssh stub that enters the nodes. Returns its output."""
-        archive, checksum = etcd_release(Path(self.directory.name), variable)
+        archive, checksum = etcd_release(self.cloud.work, variable)
         for node in self.nodes:
             node.put(archive, "/root/etcd.tar.gz")
-        ssh = Path(self.directory.name) / "ssh"
         entered = "".join(f'root@{node.address}) exec {shlex.join(node.command("env", "HOME=/root", "bash", "-c"))} "cd; $2" ;;\n' for node in self.nodes)
-        ssh.write_text(f"#!/bin/bash\ncase $1 in\n{entered}esac\n")
-        ssh.chmod(0o755)
+        ssh = write(self.cloud.work / "ssh", f"#!/bin/bash\ncase $1 in\n{entered}esac\n", 0o755)
         variables = {"ETCD_ARCHIVE": "/root/etcd.tar.gz", "ETCD_SHA256": checksum, "NODES": " ".join(node.address for node in self.nodes)}
-        exports = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in variables.items())
-        return run("bash", "-ec", f"{exports}export PATH={ssh.parent}:$PATH\n{command}\necho upgraded", check=succeeds, timeout=1200)
+        return run("bash", "-ec", f"export PATH={ssh.parent}:$PATH\n{command}\necho upgraded", code=code, timeout=1200, **variables)
 
     def test_2_etcdIsUpgradedOneMinorVersionAtATimeWhileClientsWrite(self) -> None:
         befores = {"ETCD_35": block("Upgrade etcd", "SNAPSHOT_COUNT=10"), "ETCD_36": block("Upgrade etcd", "SNAPSHOT_COUNT=\n"), "ETCD_37": ":"}
@@ -296,12 +262,12 @@ class RunbookTest(SecureNodes):
         # The first node already has this version installed, but does not run it yet.
         before = f'ssh root@{self.nodes[0].address} "etcd-aws setup --again --etcd $ETCD_ARCHIVE --etcd-sha256 $ETCD_SHA256"\n'
         command = block("Upgrade etcd", "ssh").replace("5m", "20s").strip()
-        said = self.upgrade("ETCD_34", f"{before}{command} || {command}", succeeds=False)  # a second attempt must also fail
+        said = self.upgrade("ETCD_34", f"{before}{command} || {command}", code=1)  # a second attempt must also fail
         self.assertNotIn("\nupgraded\n", said)
         self.assertEqual(2, said.count("putting the old version and settings of etcd back"), said)
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         self.assertEqual({"3.7"}, self.versions())
-        type(self).etcd, type(self).etcd_sum = etcd_release(Path(self.directory.name), "ETCD_37")
+        type(self).etcd, type(self).etcd_sum = etcd_release(self.cloud.work, "ETCD_37")
 
     def test_3_clientCredentialsCannotChangeMembersJoinOrSign(self) -> None:
         node, other = self.nodes[:2]
@@ -332,7 +298,7 @@ class RunbookTest(SecureNodes):
     def write_all_the_time(self, node: Machine) -> subprocess.Popen[str]:
         """Starts three clients with separate keys. Each reconnects for every write and prints the time of each success."""
         endpoints = ",".join(f"https://{member.address}:2379" for member in self.nodes)
-        loop = 'while [[ ! -e /root/enough ]]; do at=$(date +%s.%N); etcdctl put writes/$BASHPID/$at "" >/dev/null && date +%s.%N; sleep 1; done'
+        loop = 'while [[ ! -e /root/enough ]]; do etcdctl put writes/$BASHPID/$EPOCHREALTIME "" >/dev/null && echo $EPOCHREALTIME; sleep 1; done'
         export = f"{block('Start here', 'ETCDCTL_CACERT')}export ETCDCTL_ENDPOINTS={endpoints}"
         return node.start("bash", "-c", f"rm -f /root/enough\n{export}\nfor _ in 1 2 3; do {loop} & done; wait")
 
@@ -362,7 +328,7 @@ class RunbookTest(SecureNodes):
                     self.run_block(self.nodes[0], rotate)
             following = [node.start("systemctl", "start", "etcd-aws-certificates") for node in self.nodes]
             self.assertEqual([0, 0, 0], [process.wait(600) for process in following])
-            self.await_healthy(*self.nodes)
+            self.await_healthy()
         for node in self.nodes:
             self.assertNotEqual(old, self.signer(node))
             self.assertEqual("1", node.run("grep", "-c", "BEGIN", "/etc/etcd-aws/pki/ca.pem").strip())
@@ -381,7 +347,7 @@ class RunbookTest(SecureNodes):
 
     def await_restored(self) -> None:
         """Waits until all nodes are members of the restored cluster, and checks the group's mark."""
-        self.await_healthy(*self.nodes, seconds=120)
+        self.await_healthy()
         self.assertIn("hello", self.nodes[-1].run(*self.etcdctl_command("get", "greeting")))
         cluster = f"{self.etcdctl(self.nodes[0], 'member', 'list')['header']['cluster_id']:x}"
         self.assertEqual(cluster, self.mark().split()[0])
@@ -389,7 +355,7 @@ class RunbookTest(SecureNodes):
     def test_4_quorumThatIsLostPermanentlyIsRestoredFromTheMemberThatIsLeft(self) -> None:
         survivor, *lost = self.nodes
         self.replace(*lost)
-        wait_until(lambda: not self.is_healthy(survivor), 30, "quorum is lost")
+        wait_until(lambda: not self.is_healthy(survivor), "quorum is lost")
         self.assertEqual("503", survivor.run("curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", READY.format("127.0.0.1")))
         self.install(*self.nodes[1:])
         self.run_block(survivor, block("Quorum lost", "restore latest"))
@@ -402,7 +368,7 @@ class RunbookTest(SecureNodes):
     def test_5_whenAllNodesAreLostTheClusterComesBackFromASnapshot(self) -> None:
         first = self.nodes[0]
         first.run(*self.etcdctl_command("snapshot", "save", "/root/etcd.db"))
-        snapshot = Path(self.directory.name) / "etcd.db"
+        snapshot = self.cloud.work / "etcd.db"
         snapshot.write_bytes((first.root / "root/etcd.db").read_bytes())
         self.cloud.aws.ask("set-tag etcd-aws:cluster-id a-cluster-that-was")
         self.replace(*self.nodes)
@@ -419,7 +385,7 @@ class RunbookTest(SecureNodes):
         self.await_refusal(self.nodes[0])
         old = self.mark().split()[0]
         self.run_block(self.nodes[0], block("Everything lost", "--force-new-cluster"), CLUSTER_ID=old)
-        self.await_healthy(*self.nodes, seconds=120)
+        self.await_healthy()
         self.assertEqual("", self.nodes[0].run(*self.etcdctl_command("get", "greeting")))
         self.assertIn(f"replaces {old}", self.mark())
         for node in self.nodes:  # root has restored snapshots here, and formed a cluster by hand
@@ -441,7 +407,7 @@ class PeriodicTest(SecureNodes):
         return [*super().install_command(role), "--set", "ETCD_AWS_RECONCILE_INTERVAL=2s"]
 
     def await_active(self, machine: Machine) -> None:
-        wait_until(lambda: machine.try_run("systemctl", "is-active", "etcd-aws").strip() == "active", 60, "etcd-aws is ready")
+        wait_until(lambda: machine.try_run("systemctl", "is-active", "etcd-aws").strip() == "active", "etcd-aws is ready")
 
     def lifecycle(self, machine: Machine) -> str:
         return self.cloud.aws.ask(f"lifecycle {machine.instance}")
@@ -452,7 +418,7 @@ class PeriodicTest(SecureNodes):
 
     def test_1_threeMachinesFormAClusterAndThePeriodicModeIsReady(self) -> None:
         self.install(*self.nodes)
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         for machine in self.nodes:
             self.await_active(machine)
             owner = machine.run("stat", "-L", "-c", "%U %a", "/etc/sysconfig/etcd-peers").strip()
@@ -463,25 +429,25 @@ class PeriodicTest(SecureNodes):
         etcd, periodic = self.main_pid(node, "etcd"), self.main_pid(node, "etcd-aws")
         node.run("sh", "-c", "echo ETCD_AWS_LOG_LEVEL=debug >>/etc/etcd-aws/etcd-aws.env")
         before = node.run("sh", "-c", "sha256sum /etc/etcd-aws/*.* /etc/systemd/system/etcd.service*/*")
-        newer = Path(self.directory.name) / "newer.deb"
+        newer = self.cloud.work / "newer.deb"
         run("sh", "-ec", f"cd {newer.parent}; dpkg-deb -R {DEB} newer; sed -i '/^Version/s/$/.1/' newer/DEBIAN/control; dpkg-deb -Znone -b newer {newer}")
         self.install_package(node, newer)
-        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", periodic), 30, "the periodic mode has restarted")
+        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", periodic), "the periodic mode has restarted")
         self.await_archive(node)
         node.run("apt-get", "-y", "remove", "etcd-aws")
         self.assertEqual("0", self.main_pid(node, "etcd-aws"))
         self.assertEqual(etcd, self.main_pid(node, "etcd"))
         self.assertEqual(before, node.run("sh", "-c", "sha256sum /etc/etcd-aws/*.* /etc/systemd/system/etcd.service*/*"))
         node.run("systemctl", "--no-block", "restart", "etcd")  # etcd never starts without etcd-aws
-        wait_until(lambda: "etcd-aws: No such file" in node.journal("etcd"), 30, "etcd waits for the package")
+        wait_until(lambda: "etcd-aws: No such file" in node.journal("etcd"), "etcd waits for the package")
         self.install_package(node, RPM)
         node.run("etcd-aws", "setup", "--again")
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         self.await_active(node)
 
     def await_archive(self, node: Machine) -> None:
         """The package rebuilds the class archive at low priority."""
-        wait_until(lambda: "classes.jsa" in node.try_run("ls", "/var/cache/etcd-aws"), 60, f"{node.instance} has a class archive")
+        wait_until(lambda: "classes.jsa" in node.try_run("ls", "/var/cache/etcd-aws"), f"{node.instance} has a class archive")
 
     def test_2_aChangedSettingRestartsThePeriodicModeAndANewEtcdDoesNot(self) -> None:
         node = self.nodes[0]
@@ -493,7 +459,7 @@ class PeriodicTest(SecureNodes):
         etcd = self.main_pid(node, "etcd")
         said = node.run(*again, "--set", "ETCD_AWS_LOG_LEVEL=debug", "--etcd-set", "ETCD_SNAPSHOT_COUNT=1000")
         self.assertIn("changed the settings of etcd", said)
-        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", before), 30, "the periodic mode has restarted")
+        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", before), "the periodic mode has restarted")
         self.assertEqual(etcd, self.main_pid(node, "etcd"))
         self.assertIn("nothing to change", node.run(*again, "--set", "ETCD_AWS_LOG_LEVEL=debug", "--etcd-set", "ETCD_SNAPSHOT_COUNT=1000"))
         node.run(*again, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")
@@ -502,13 +468,13 @@ class PeriodicTest(SecureNodes):
     def test_2_theAlarmMetricsShowAHealthyCluster(self) -> None:
         well = r"Ready 1\nHasLeader 1\nConverged 1\nBackedUp 0\nCertificateDays 3\d\d\nDatabaseUsed \d+\n"
         for node in self.nodes:
-            wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), 30, f"all is well on {node.instance}")
+            wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), f"all is well on {node.instance}")
 
     def test_2_aMachineThatIsNoMemberGetsTheEndpointsAndAGatewayThatFollowTheMembers(self) -> None:
-        (proxy,) = self.cloud.boot(self.cloud.aws.launch(f"outsider {self.cloud.subnet}.250"))
+        (proxy,) = self.cloud.boot(self.cloud.aws.launch(f"outsider {SUBNET}.250"))
         self.prepare(proxy)
         proxy.run(*self.install_command(role="proxy"))
-        wait_until(lambda: self.is_healthy(proxy), 60, "the gateway leads to the members")
+        wait_until(lambda: self.is_healthy(proxy), "the gateway leads to the members")
         endpoints = proxy.run("cat", "/var/lib/etcd-aws/endpoints")
         for node in self.nodes:
             self.assertIn(f"{node.address}:2379", endpoints)
@@ -528,7 +494,7 @@ class PeriodicTest(SecureNodes):
         self.cloud.aws.down = True
         self.assertIn("503", self.cloud.aws_cli("AWS_MAX_ATTEMPTS=1 aws ec2 describe-instances 2>&1 || true"))
         self.nodes[1].reboot()
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         self.cloud.aws.down = False
         self.assertEqual(before, self.members(self.nodes[0]))
 
@@ -541,17 +507,19 @@ class PeriodicTest(SecureNodes):
         self.await_message(node, f"the data on this node was copied from instance {origin.instance}")
         self.assertEqual("", node.try_run("pgrep", "-x", "etcd"))
         node.run("mv", "/var/lib/etcd/member", "/var/lib/etcd/member.copied")  # as the runbook says; systemd tries again by itself
-        self.await_healthy(*self.nodes)
+        self.await_healthy()
         after = self.members(origin)
         self.assertEqual(before[origin.instance], after[origin.instance])
         self.assertNotEqual(before[node.instance], after[node.instance])
 
     def test_5_aRemovedNodeRejoinsByItself(self) -> None:
         node = self.nodes[1]
-        self.remove(self.nodes[0], self.members(self.nodes[0])[node.instance])
-        kept = wait_until(lambda: node.run("find", "/var/lib/etcd", "-maxdepth", "1", "-name", "member.old-*").strip(), 60, "the old data is set aside")
+        remove = self.etcdctl_command("member", "remove", self.members(self.nodes[0])[node.instance])
+        # etcd rejects membership changes for a few seconds after a member starts.
+        wait_until(lambda: "removed from cluster" in self.nodes[0].try_run(*remove), "the member is removed")
+        kept = wait_until(lambda: node.run("find", "/var/lib/etcd", "-maxdepth", "1", "-name", "member.old-*").strip(), "the old data is set aside")
         self.assertIn(".wal", node.run("find", kept, "-name", "*.wal"))
-        self.await_healthy(*self.nodes, seconds=90)
+        self.await_healthy()
 
     def test_6_aCrashedMachineIsReplacedAndTheLaunchHookCompleted(self) -> None:
         lost = self.nodes.pop()
@@ -563,12 +531,12 @@ class PeriodicTest(SecureNodes):
         fresh = self.launch()
         self.nodes.append(fresh)
         self.install(fresh)
-        self.await_healthy(*self.nodes, seconds=90)
-        wait_until(lambda: self.lifecycle(fresh) == "InService", 30, "the launch hook is completed")
+        self.await_healthy()
+        wait_until(lambda: self.lifecycle(fresh) == "InService", "the launch hook is completed")
         expected = {f"{node.address}:2379" for node in self.nodes}
         told = ["sed", "-n", "s/^ETCD_GATEWAY_ENDPOINTS=//p", "/var/lib/etcd-aws/endpoints"]
-        wait_until(lambda: set(self.proxy.run(*told).strip().split(",")) == expected, 60, "the proxy has the new endpoints")
-        wait_until(lambda: self.is_healthy(self.proxy), 30, "the gateway leads to the members")
+        wait_until(lambda: set(self.proxy.run(*told).strip().split(",")) == expected, "the proxy has the new endpoints")
+        wait_until(lambda: self.is_healthy(self.proxy), "the gateway leads to the members")
 
     def test_7_aNodeFromTheTemplateReplacesATerminatingOne(self) -> None:
         leaving = self.nodes.pop(0)
@@ -576,11 +544,11 @@ class PeriodicTest(SecureNodes):
         self.cloud.aws.ask(f"retire {leaving.instance}")
         fresh = self.launch()
         self.nodes.append(fresh)
-        disk = BlankDisk()
-        self.addClassCleanup(disk.remove)
-        fresh.run("mknod", disk.path, "b", *disk.numbers)
+        disk = self.attach_blank_disk(fresh)
+        # At its low priority, this unit would get no CPU while other tests run.
+        fresh.write("[Service]\nNice=0\n", "/usr/local/lib/systemd/system/etcd-aws-archive.service.d/quicker.conf")
         # The template names a newer etcd, too.
-        type(self).etcd, type(self).etcd_sum = etcd_release(Path(self.directory.name), "ETCD_36")
+        type(self).etcd, type(self).etcd_sum = etcd_release(self.cloud.work, "ETCD_36")
         fresh.put(self.etcd, "/root/etcd.tar.gz")
         fresh.write(CURL.replace("AWS_URL", AWS_URL), "/usr/local/bin/curl", 0o755)
         os.environ.pop("AWS_ENDPOINT_URL")  # the user data must use the default AWS endpoints
@@ -596,28 +564,38 @@ class PeriodicTest(SecureNodes):
         fresh.run("rm", "/root/told")
         said = fresh.run("/root/user-data")
         self.assertEqual("[Time]\nNTP=169.254.169.123\n", fresh.run("cat", "/etc/systemd/timesyncd.conf.d/ec2.conf"))
-        self.assertIn(f"making a file system on {disk.path}", said)
-        self.assertEqual(f"{disk.path} ext4", fresh.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
+        self.assertIn(f"making a file system on {disk}", said)
+        self.assertEqual(f"{disk} ext4", fresh.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
         self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack update continues
         self.assertRegex(fresh.run("cat", "/root/told"), f"StackName=etcd .*UniqueId={fresh.instance} .*Status=SUCCESS")
-        wait_until(lambda: "ok" in self.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), 30, "the load balancer sees a healthy member")
+        wait_until(lambda: "ok" in self.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), "the load balancer sees a healthy member")
         events = "aws logs get-log-events --log-group-name /etcd-aws/etcd --log-stream-name audit --query 'events[].message' --output text"
-        wait_until(lambda: f'"instance":"{fresh.instance}"' in self.cloud.aws_cli(events), 60, "the audit lines are in CloudWatch Logs")
-        self.await_healthy(*self.nodes, seconds=90)
-        wait_until(lambda: self.lifecycle(leaving) == "Terminating:Proceed", 60, "the terminate hook is completed")
+        wait_until(lambda: f'"instance":"{fresh.instance}"' in self.cloud.aws_cli(events), "the audit lines are in CloudWatch Logs")
+        self.await_healthy()
+        wait_until(lambda: self.lifecycle(leaving) == "Terminating:Proceed", "the terminate hook is completed")
         leaving.destroy()
-        wait_until(lambda: self.lifecycle(fresh) == "InService", 30, "the launch hook is completed")
+        wait_until(lambda: self.lifecycle(fresh) == "InService", "the launch hook is completed")
         fresh.run("sh", "-ec", "systemctl stop etcd-aws etcd; umount /var/lib/etcd")
         self.prepare(fresh)
         self.assertNotIn("making a file system", fresh.run("etcd-aws", "setup", "--again"))
-        self.await_healthy(*self.nodes)  # the node has kept its data
+        self.await_healthy()  # the node has kept its data
         fresh.run("systemctl", "start", "etcd-aws-metrics.service")
         sent = self.cloud.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --dimensions Name=Group,Value=etcd --output text")
         self.assertIn("Ready", sent)
         self.await_archive(fresh)
 
+    def attach_blank_disk(self, machine: Machine) -> str:
+        """Returns the path of a new block device in memory (zram)."""
+        if not Path("/sys/class/zram-control").is_dir():
+            run("modprobe", "zram")
+        device = next(device for device in Path("/sys/block").glob("zram*") if (device / "initstate").read_text().strip() == "0")
+        (device / "disksize").write_text("256M")
+        unittest.addModuleCleanup((device / "reset").write_text, "1")  # after the machine is gone
+        machine.run("mknod", f"/dev/{device.name}", "b", *(device / "dev").read_text().strip().split(":"))
+        return f"/dev/{device.name}"
+
     def user_data(self) -> str:
-        values = {"BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": hashlib.sha256(BUNDLE.read_bytes()).hexdigest()}
+        values = {"BundleUrl": "s3://bucket/bundle.tar.gz", "BundleSha256": sha256(BUNDLE)}
         values |= {"EtcdUrl": "s3://bucket/etcd.tar.gz", "EtcdSha256": self.etcd_sum, "ClusterToken": "test", "LoadBalancer": "yes"}
         (template,) = Rendering(Template("etcd-peers"), values).of_type("AWS::EC2::LaunchTemplate").values()
         user_data = str(template["LaunchTemplateData"]["UserData"])
@@ -631,12 +609,9 @@ class PeriodicTest(SecureNodes):
         for name in units:
             self.assertEqual("", node.run("systemd-analyze", "verify", name), name)
         # etcd 2 is not available, so its unit is a stub.
-        node.run("mkdir", "-p", "/run/systemd/system/etcd2.service.d")
-        node.put(LAB.parent / "systemd/etcd2.service.d/etcd-aws.conf", "/root/etcd-aws.conf")
-        node.run("mv", "/root/etcd-aws.conf", "/run/systemd/system/etcd2.service.d")
-        node.write("[Service]\nExecStart=/bin/true\n", "/root/etcd2.service")
-        node.run("mv", "/root/etcd2.service", "/run/systemd/system/etcd2.service")
-        self.assertEqual("", node.run("systemd-analyze", "verify", "/run/systemd/system/etcd2.service"))
+        node.write("[Service]\nExecStart=/bin/true\n", "/etc/systemd/system/etcd2.service")
+        node.write((SCRIPTS / "systemd/etcd2.service.d/etcd-aws.conf").read_text(), "/etc/systemd/system/etcd2.service.d/etcd-aws.conf")
+        self.assertEqual("", node.run("systemd-analyze", "verify", "/etc/systemd/system/etcd2.service"))
 
     def test_9_theUnitsAreHardened(self) -> None:
         for name, most in (("etcd-aws.service", 2.0), ("etcd.service", 3.0)):
@@ -644,23 +619,3 @@ class PeriodicTest(SecureNodes):
             exposure = float(overall.split(":")[1].split()[0])
             print(f"exposure of {name}: {exposure}")
             self.assertLessEqual(exposure, most, overall)
-
-
-class BlankDisk:
-    """A blank block device in memory (zram)."""
-
-    def __init__(self) -> None:
-        if not Path("/sys/class/zram-control").is_dir():
-            run("modprobe", "zram")
-        unused = (device for device in Path("/sys/block").glob("zram*") if (device / "initstate").read_text().strip() == "0")
-        self.device = next(unused)
-        (self.device / "disksize").write_text("256M")
-        self.path = f"/dev/{self.device.name}"
-        self.numbers = (self.device / "dev").read_text().strip().split(":")
-
-    def remove(self) -> None:
-        (self.device / "reset").write_text("1")
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
-"""Uses the sandbox's web page in a real browser: ETCD_35=... scripts/lab/test_page.py"""
-
-from __future__ import annotations
+"""Uses the sandbox's web page in a real browser."""
 
 import os
 import re
@@ -9,25 +6,19 @@ import subprocess
 import time
 import unittest
 from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 from browser import Browser
-
-ROOT = Path(__file__).resolve().parents[2]
-JAR = ROOT / "target/etcd-aws.jar"
-# Other tests may run at the same time on a machine with two CPUs.
-SOON = 300
+from support import LAUNCHER, LAUNCHER_SETTINGS, wait_until
 
 
 class Sandbox:
     """A sandbox whose page is open in a browser."""
 
-    def __init__(self, jar: Path = JAR) -> None:
-        command = [ROOT / "scripts/etcd-aws", "sandbox", "--etcd", f"{os.environ['ETCD_35']}/bin/etcd"]
-        settings = {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(jar.with_suffix(".archive")), "JVM_SETTINGS": "/dev/null"}
-        settings |= {"JVM_OPTIONS": "-Xmx256m", "ETCD_AWS_JAVA_HOME": os.environ.get("JAVA_25", "")}
-        environment = os.environ | settings
+    def __init__(self, pause: float = 0.5) -> None:
+        self.pause = pause  # between two looks at the page, which are expensive
+        command = [LAUNCHER, "sandbox", "--etcd", f"{os.environ['ETCD_35']}/bin/etcd"]
+        environment = os.environ | LAUNCHER_SETTINGS | {"JVM_OPTIONS": "-Xmx256m"}
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
         self.url = next(found.group() for line in self.process.stdout or () if (found := re.search(r"http://\S+/[0-9a-f]{32}/", line)))
         self.browser = Browser()
@@ -44,13 +35,10 @@ class Sandbox:
     def reads(self, role: str, name: str) -> bool:
         return bool(self.browser.find(role, name))
 
-    def wait(self, condition: Callable[[], Any], seconds: float = SOON) -> float:
+    def wait(self, condition: Callable[[], Any]) -> float:
         """Waits until the condition holds, and returns how long that took."""
         start = time.monotonic()
-        while not condition():
-            if time.monotonic() > start + seconds:
-                raise AssertionError("not in time; the page says:\n" + self.text())
-            time.sleep(0.1)
+        wait_until(condition, lambda: f"the page says:\n{self.text()}", pause=self.pause)
         return time.monotonic() - start
 
     def wait_healthy(self) -> None:
@@ -76,10 +64,7 @@ class PageTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.sandbox = Sandbox()
-
-    @classmethod
-    def tearDownClass(cls) -> None:
-        cls.sandbox.close()
+        cls.addClassCleanup(cls.sandbox.close)
 
     def setUp(self) -> None:
         self.sandbox.wait_healthy()
@@ -102,12 +87,6 @@ class PageTest(unittest.TestCase):
     def test_theNodesOwnPageSaysTheSame(self) -> None:
         address = re.findall(r"127\.\d+\.0\.\d+", self.sandbox.text())[0]
         self.sandbox.browser.open(f"http://{address}:2378/")
-        try:
-            self.sandbox.wait_healthy()
-            self.assertEqual([], self.sandbox.browser.find("button"), "a node's page changes nothing")
-        finally:
-            self.sandbox.browser.open(self.sandbox.url)
-
-
-if __name__ == "__main__":
-    unittest.main()
+        self.addCleanup(self.sandbox.browser.open, self.sandbox.url)
+        self.sandbox.wait_healthy()
+        self.assertEqual([], self.sandbox.browser.find("button"), "a node's page changes nothing")

@@ -1,22 +1,12 @@
-#!/usr/bin/env python3
 """Runs the program with the policy from scripts/iam-policy, and with each action removed in turn. moto enforces the policy.
-test_templates.py checks that the templates match it. Usage: LAB_PYTHON scripts/lab/test_permissions.py [-v]
-
-Requires DEPLOY_JAR, ETCD_35 and JAVA_25 in the environment, see test-deploy.
+test_templates.py checks that the templates match it.
 """
-
-from __future__ import annotations
 
 import contextlib
 import copy
 import json
 import os
-import subprocess
-import sys
-import tempfile
-import time
-import unittest
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -30,8 +20,8 @@ from moto.sts import sts_backends
 from werkzeug import Request, Response
 
 from server import Aws, forward, listen, serve, service_of
+from support import LAUNCHER, LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, running, wait_until
 
-ROOT = Path(__file__).resolve().parents[2]
 IAM = iam_backends[ACCOUNT]["aws"]
 DENIED = {
     "autoscaling": "<ErrorResponse><Error><Code>AccessDenied</Code><Message>not authorized</Message></Error></ErrorResponse>",
@@ -39,12 +29,10 @@ DENIED = {
 }
 GROUP = "etcd"
 AWS_FAILED = 5
-PATIENCE_SECONDS = 180  # other tests may run at the same time
 
 
 def policy(what: str, *more: str) -> dict[str, Any]:
-    command = [ROOT / "scripts/iam-policy", what, "--group", GROUP, "--region", "us-east-1", *more]
-    return json.loads(subprocess.run(command, check=True, capture_output=True).stdout)
+    return json.loads(run(SCRIPTS / "iam-policy", what, "--group", GROUP, "--region", "us-east-1", *more))
 
 
 def actions_of(document: dict[str, Any]) -> set[str]:
@@ -59,7 +47,7 @@ def without(document: dict[str, Any], action: str) -> dict[str, Any]:
     return rest
 
 
-class PermissionsTest(unittest.TestCase):
+class PermissionsTest(DirectoryTest):
     """Checks that the role's permissions are sufficient, and that the program reports missing ones."""
 
     @classmethod
@@ -71,23 +59,22 @@ class PermissionsTest(unittest.TestCase):
         moto.settings.INITIAL_NO_AUTH_ACTION_COUNT = 0
         # moto rejects the signature of any query with a slash in it. SeaweedFS checks signatures for S3 in SnapshotIT.
         S3IAMRequest.check_signature = lambda self: None
-        # All tests share one class archive.
-        shared = tempfile.TemporaryDirectory()
-        cls.addClassCleanup(shared.cleanup)
-        cls.settings = {
-            "JVM_JAR": os.environ["DEPLOY_JAR"], "JVM_ARCHIVE": f"{shared.name}/classes.jsa",
-            "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN": "1s", "ETCD_AWS_JAVA_HOME": os.environ["JAVA_25"],
-        }  # fmt: skip
-        subprocess.run([ROOT / "scripts/etcd-aws", "--launcher-archive"], env=os.environ | cls.settings, check=True)
+        for name in [name for name in os.environ if name.startswith(("AWS_", "ETCD_AWS", "PROXY"))]:
+            del os.environ[name]
 
     def setUp(self) -> None:
+        super().setUp()
         self.aws = Aws(GROUP, "127.83.0", 1, hooks=True)
         self.addCleanup(self.aws.stop)
         (self.instance,) = self.aws.instances
-        self.url, self.metadata_url = serve(listen(self.authorize)), serve(listen(self.metadata))
+        self.url = serve(listen(self.authorize))
         self.called: set[str] = set()
-        self.directory = tempfile.TemporaryDirectory()
-        self.addCleanup(self.directory.cleanup)
+        self.settings = LAUNCHER_SETTINGS | {
+            "AWS_ENDPOINT_URL": self.url,
+            "AWS_EC2_METADATA_SERVICE_ENDPOINT": serve(listen(self.metadata)),
+            "ETCD_AWS_PEERS_FILE_PATH": f"{self.directory}/etcd-peers",
+            "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN": "1s",
+        }
 
     def enforce(self, document: dict[str, Any]) -> None:
         """From now on, only this policy applies."""
@@ -120,41 +107,26 @@ class PermissionsTest(unittest.TestCase):
         finally:
             self.called.add(f"{service}:{action}")
 
-    def run_program(self, *arguments: str, **environment: str) -> tuple[int, str]:
-        command = [str(ROOT / "scripts/etcd-aws"), *arguments]
-        result = subprocess.run(command, env=self.environment(**environment), capture_output=True, text=True, timeout=300)
-        return result.returncode, result.stderr + result.stdout
-
-    def environment(self, **more: str) -> dict[str, str]:
-        kept = {name: value for name, value in os.environ.items() if not name.startswith(("AWS_", "ETCD_AWS", "PROXY"))}
-        told = {
-            "AWS_ENDPOINT_URL": self.url,
-            "AWS_EC2_METADATA_SERVICE_ENDPOINT": self.metadata_url,
-            "ETCD_AWS_PEERS_FILE_PATH": f"{self.directory.name}/etcd-peers",
-        }
-        return kept | self.settings | told | more
+    def run_program(self, *arguments: str, code: int | None = 0, **settings: str) -> str:
+        return run(LAUNCHER, *arguments, code=code, **self.settings, **settings)
 
     @contextlib.contextmanager
     def program(self) -> Iterator[Path]:
         """Runs the program and its etcd, and yields the program's log."""
-        log = Path(self.directory.name) / "log"
+        log = self.directory / "log"
         settings = {
             "ETCD_AWS_RECONCILE_INTERVAL": "1s", "ETCD_AWS_MANAGEMENT_ADDRESS": "off", "ETCD_AWS_PEERS_FILE_EXTENDED": "true",
-            "ETCD_AWS_ETCD_DATA_DIR": f"{self.directory.name}/data",
+            "ETCD_AWS_ETCD_DATA_DIR": f"{self.directory}/data",
         }  # fmt: skip
-        with log.open("w") as output, contextlib.ExitStack() as started:
-            program = subprocess.Popen([str(ROOT / "scripts/etcd-aws")], env=self.environment(**settings), stdout=output, stderr=output)
-            started.callback(end, program)
-            file = Path(self.directory.name) / "etcd-peers"
-            wait_until(file.is_file, log)
-            command = f'set -a; . {file}; exec {os.environ["ETCD_35"]}/bin/etcd'
-            started.callback(end, subprocess.Popen(["bash", "-c", command], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-            yield log
+        with log.open("w") as output, running(LAUNCHER, output=output, **self.settings, **settings):
+            file = self.directory / "etcd-peers"
+            wait_until(file.is_file, log.read_text)
+            with running("bash", "-c", f'set -a; . {file}; exec "$ETCD_35/bin/etcd"'):
+                yield log
 
     def test_oneShotModeNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("once"))
-        code, log = self.run_program("--once", "--timeout", "180s")
-        self.assertEqual(0, code, log)
+        self.run_program("--once", "--timeout", "180s")
         self.assertEqual(actions_of(policy("once")), self.called)
 
     def test_eachActionThatIsTakenAwayIsNamedByTheError(self) -> None:
@@ -162,24 +134,22 @@ class PermissionsTest(unittest.TestCase):
             for action in sorted(actions_of(policy(what))):
                 with self.subTest(what, action=action):
                     self.enforce(without(policy(what), action))
-                    code, log = self.run_program("--once", "--timeout", "30s", ETCD_AWS_AWS_MAX_ATTEMPTS="2", **settings)
-                    self.assertEqual(AWS_FAILED, code, log)
+                    log = self.run_program("--once", "--timeout", "30s", ETCD_AWS_AWS_MAX_ATTEMPTS="2", code=AWS_FAILED, **settings)
                     self.assertIn(action, log)
 
     def test_aProxyNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("proxy"))
-        code, log = self.run_program("plan", "--timeout", "20s", PROXY_ASG=GROUP)
-        self.assertEqual(0, code, log)
+        self.run_program("plan", "--timeout", "20s", PROXY_ASG=GROUP)
         self.assertEqual(actions_of(policy("proxy")), self.called)
 
     def test_periodicModeNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("member"))
         with self.program() as log:
-            wait_until(lambda: {"autoscaling:CreateOrUpdateTags", "autoscaling:CompleteLifecycleAction"} <= self.called, log)
+            wait_until(lambda: {"autoscaling:CreateOrUpdateTags", "autoscaling:CompleteLifecycleAction"} <= self.called, log.read_text)
             # The last member cannot leave: the hook is held.
             self.aws.ask(f"retire {self.instance['id']}")
-            wait_until(lambda: "autoscaling:RecordLifecycleActionHeartbeat" in self.called, log)
-            self.assertIn("AWS allowed all tested calls", self.run_program("doctor")[1])
+            wait_until(lambda: "autoscaling:RecordLifecycleActionHeartbeat" in self.called, log.read_text)
+            self.assertIn("AWS allowed all tested calls", self.run_program("doctor", code=None))
             self.assertEqual(actions_of(policy("member")), self.called)
             self.assertNotIn("not authorized", log.read_text())
 
@@ -198,12 +168,10 @@ class PermissionsTest(unittest.TestCase):
                         for day in range(1, 9):
                             s3.put_object("backups", f"etcd/{GROUP}/c1/2020-01-0{day}T000000Z.json", b"{}")
                     self.enforce(without(allowed, action))
-                    code, log = self.run_program("snapshot", command, **location)
-                    self.assertEqual(AWS_FAILED, code, log)
+                    log = self.run_program("snapshot", command, code=AWS_FAILED, **location)
                     self.assertIn(action, log)
                     self.enforce(allowed)
-                    code, log = self.run_program("snapshot", command, **location)
-                    self.assertEqual(0, code, log)
+                    self.run_program("snapshot", command, **location)
 
     def test_eachActionOfTheProgramThatIsTakenAwayIsNamedInItsLog(self) -> None:
         for action in sorted(actions_of(policy("member")) - actions_of(policy("once")) - {"autoscaling:DescribeLifecycleHooks"}):
@@ -213,26 +181,6 @@ class PermissionsTest(unittest.TestCase):
                 self.enforce(without(policy("member"), action))
                 with self.program() as log:
                     if action.endswith("Heartbeat"):
-                        wait_until(lambda: "autoscaling:CompleteLifecycleAction" in self.called, log)
+                        wait_until(lambda: "autoscaling:CompleteLifecycleAction" in self.called, log.read_text)
                         self.aws.ask(f"retire {self.instance['id']}")
-                    wait_until(lambda: action in log.read_text(), log)
-
-
-def end(process: subprocess.Popen[bytes]) -> None:
-    process.terminate()
-    process.wait(20)
-
-
-def wait_until(condition: Callable[[], bool], log: Path) -> None:
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {PATIENCE_SECONDS} s; the log:\n{log.read_text()}")
-        time.sleep(0.2)
-
-
-if __name__ == "__main__":
-    os.environ.setdefault("DEPLOY_JAR", str(ROOT / "target/etcd-aws.jar"))
-    if not Path(os.environ["DEPLOY_JAR"]).is_file():
-        sys.exit("no jar: mvn package")
-    unittest.main(verbosity=2)
+                    wait_until(lambda: action in log.read_text(), log.read_text)

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Sends the same requests to the sandbox's AWS and to an unchanged moto. moto must confirm each of the sandbox's responses."""
-
-from __future__ import annotations
 
 import json
 import os
@@ -77,7 +74,3 @@ class SandboxTest(unittest.TestCase):
         moto[1].terminate_instances(InstanceIds=ids)
         terminated = (sandbox[1].describe_instances(), moto[1].describe_instances(InstanceIds=ids))
         self.assert_confirmed(*(answer["Reservations"][0]["Instances"][0]["State"] for answer in terminated))
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)

@@ -1,20 +1,11 @@
-#!/usr/bin/env python3
-"""Checks the scripts of the deployment one by one: LAB_PYTHON scripts/lab/test_scripts.py"""
+"""Checks the scripts of the deployment one by one."""
 
-from __future__ import annotations
-
-import hashlib
-import http.server
 import io
 import json
 import os
 import re
 import shlex
-import subprocess
-import sys
 import tarfile
-import tempfile
-import threading
 import time
 import unittest
 from pathlib import Path
@@ -24,17 +15,14 @@ import yaml
 from botocore.auth import S3SigV4Auth, SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
+from werkzeug import Request, Response
 
 import runbooks
 from server import MOTO, listen, serve
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "cloudformation/tests"))
+from support import ROOT, SCRIPTS, DirectoryTest, etcd_command, run, running, sha256, wait_until, write
 from test_templates import SUM, Rendering, Template
 
-ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = ROOT / "scripts"
 CERTIFICATES = SCRIPTS / "systemd/etcd-aws-certificates"
-PATIENCE_SECONDS = 180  # other tests may run at the same time
 PUBLIC = (
     "setup", "package", "etcd-aws", "endpoints", "deploy", "destroy", "iam-policy",
     "systemd/etcd-aws-metrics", "systemd/aws-request", "systemd/etcd-aws-audit", "systemd/etcd-aws-certificates",
@@ -43,15 +31,6 @@ PUBLIC = (
 
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
-
-
-def run(*command: str | Path, code: int = 0, text: str = "", **environment: str) -> str:
-    result = subprocess.run(
-        [str(part) for part in command], input=text, env=dict(os.environ) | environment, capture_output=True, text=True, timeout=PATIENCE_SECONDS
-    )
-    if result.returncode != code:
-        raise AssertionError(f"{command} ended with {result.returncode}, not {code}:\n{result.stdout}{result.stderr}")
-    return result.stdout + result.stderr
 
 
 class HelpTest(unittest.TestCase):
@@ -65,11 +44,10 @@ class HelpTest(unittest.TestCase):
             run(SCRIPTS / name, "--nonsense", code=2)
 
 
-class EndpointsTest(unittest.TestCase):
+class EndpointsTest(DirectoryTest):
     def setUp(self) -> None:
-        self.directory = tempfile.TemporaryDirectory()
-        self.addCleanup(self.directory.cleanup)
-        self.file = Path(self.directory.name) / "etcd-peers"
+        super().setUp()
+        self.file = self.directory / "etcd-peers"
         self.file.write_text(
             "ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-2\n"
             'ETCD_INITIAL_CLUSTER="i-1=https://10.0.0.1:2380,i-2=https://[fd00::2]:2380"\n'
@@ -92,7 +70,7 @@ class EndpointsTest(unittest.TestCase):
             self.assertEqual("https://10.0.0.1:2379\nhttps://[fd00::2]:2379\n", self.endpoints())
 
     def test_aHostilePeersFileRunsNothingInTheShellThatEvaluatesTheEndpoints(self) -> None:
-        trace = Path(self.directory.name) / "trace"
+        trace = self.directory / "trace"
         for host in (f"$(touch${{IFS}}{trace})", f"`touch {trace}`", f"a;touch {trace};", f"a\ttouch {trace} #", "a&b", "a'b", "a\\b", "-a", "[::1", "ä"):
             for members in (f"i-1=http://{host}:2380", f"i-1=http://10.0.0.1:2380,i-2=http://{host}:2380"):
                 self.file.write_text(f'ETCD_INITIAL_CLUSTER="{members}"\n')
@@ -102,14 +80,14 @@ class EndpointsTest(unittest.TestCase):
                     self.assertFalse(trace.exists())
 
     def test_aFileIsOnlyReplacedIfItWouldChange(self) -> None:
-        target = Path(self.directory.name) / "endpoints"
+        target = self.directory / "endpoints"
         self.endpoints("--write", str(target))
         before = target.stat()
         self.endpoints("--write", str(target))
         self.assertEqual((before.st_ino, before.st_mtime_ns), (target.stat().st_ino, target.stat().st_mtime_ns))
         self.endpoints("--write", str(target), "--port", "4001")
         self.assertIn(":4001", target.read_text())
-        self.assertEqual(["endpoints", "etcd-peers"], sorted(os.listdir(self.directory.name)))
+        self.assertEqual(["endpoints", "etcd-peers"], sorted(os.listdir(self.directory)))
 
     def test_withoutMembersItFails(self) -> None:
         self.file.write_text("ETCD_NAME=i-1\n")
@@ -128,46 +106,42 @@ class UnitsTest(unittest.TestCase):
                 self.assertIn("\nPermissionsStartOnly=no\n", text, str(name))
 
 
-class SetupTest(unittest.TestCase):
+class SetupTest(DirectoryTest):
     """Tests functions of setup, with stubs for the commands that they call."""
 
     def call(self, commands: str, code: int = 0) -> str:
         return run("bash", "-c", f". {SCRIPTS}/setup\n{commands}", code=code)
 
     def test_onlyADiskOfZerosIsBlank(self) -> None:
-        with tempfile.TemporaryDirectory() as directory:
-            disk = f"{directory}/disk"
-            for change, blank in (
-                ("true", "blank\n"),
-                (f"mkfs.ext4 -q {disk}", ""),
-                (f"printf '\\x55\\xaa' | dd of={disk} bs=1 seek=510 conv=notrunc status=none", ""),  # no partitions in a table
-                (f"echo what no tool knows | dd of={disk} seek=8 conv=notrunc status=none", ""),
-                (f"rm {disk}", ""),
-            ):
-                Path(disk).write_bytes(bytes(8 << 20))
-                self.assertEqual(blank, self.call(f"{change}\nif is_blank {disk}; then echo blank; fi"), change)
+        disk = f"{self.directory}/disk"
+        for change, blank in (
+            ("true", "blank\n"),
+            (f"mkfs.ext4 -q {disk}", ""),
+            (f"printf '\\x55\\xaa' | dd of={disk} bs=1 seek=510 conv=notrunc status=none", ""),  # no partitions in a table
+            (f"echo what no tool knows | dd of={disk} seek=8 conv=notrunc status=none", ""),
+            (f"rm {disk}", ""),
+        ):
+            Path(disk).write_bytes(bytes(8 << 20))
+            self.assertEqual(blank, self.call(f"{change}\nif is_blank {disk}; then echo blank; fi"), change)
 
     def test_anEtcdForAnotherProcessorOrADamagedOneIsRefusedBeforeAnythingIsInstalled(self) -> None:
-        with tempfile.TemporaryDirectory() as directory:
-            for machine, code in ((AMD64, 0), (ARM64, 1)):
-                release = archive(Path(directory) / "etcd.tar.gz", "etcd-linux/etcd", elf(machine))
-                checksum = hashlib.sha256(release.read_bytes()).hexdigest()
-                commands = f"work=$(mktemp -d -p {directory}) etcd={release} etcd_sha256={checksum} PATH={directory}:$PATH\nfetch_etcd"
-                said = self.call(f"processor_of() {{ if [[ $1 == /bin/sh ]]; then echo ' 3e 00'; else od -An -tx1 -j18 -N2 $1; fi; }}\n{commands}", code=code)
-                self.assertEqual(code == 1, "does not match this machine's architecture" in said)
-            self.assertIn("nothing of it was installed", self.call(commands.replace(checksum, SUM), code=1))
+        for machine, code in ((AMD64, 0), (ARM64, 1)):
+            release = archive(self.directory / "etcd.tar.gz", "etcd-linux/etcd", elf(machine))
+            checksum = sha256(release)
+            commands = f"work=$(mktemp -d -p {self.directory}) etcd={release} etcd_sha256={checksum} PATH={self.directory}:$PATH\nfetch_etcd"
+            said = self.call(f"processor_of() {{ if [[ $1 == /bin/sh ]]; then echo ' 3e 00'; else od -An -tx1 -j18 -N2 $1; fi; }}\n{commands}", code=code)
+            self.assertEqual(code == 1, "does not match this machine's architecture" in said)
+        self.assertIn("nothing of it was installed", self.call(commands.replace(checksum, SUM), code=1))
         main = (SCRIPTS / "setup").read_text().split("\nmain() {")[1]
         self.assertRegex(main, r"(?s)\n    fetch_etcd\n.*mount_data")
 
     def test_aVersionOfEtcdIsItsReleaseForThisProcessorWithTheSumThatWasPublished(self) -> None:
-        with tempfile.TemporaryDirectory() as directory:
-            name = "etcd-v3.6.17-linux-arm64.tar.gz"
-            release = archive(Path(directory) / name, "etcd-linux/etcd", elf(ARM64))
-            (Path(directory) / "SHA256SUMS").write_text(f"{'0' * 64}  other.tar.gz\n{hashlib.sha256(release.read_bytes()).hexdigest()}  {name}\n")
-            fetch = 'uname() { echo aarch64; }; processor_of() { :; }; curl() { echo "${@: -1}"; cp "%s/${@: -1:1}" "${@: -2:1}"; }\n' % directory
-            fetch = fetch.replace('${@: -1:1}"', '$(basename "${@: -1}")"')
-            said = self.call(f"{fetch}work=$(mktemp -d -p {directory})\nparse --etcd 3.6.17\nfetch_etcd")
-            self.assertIn(f"https://github.com/etcd-io/etcd/releases/download/v3.6.17/{name}\n", said)
+        name = "etcd-v3.6.17-linux-arm64.tar.gz"
+        release = archive(self.directory / name, "etcd-linux/etcd", elf(ARM64))
+        (self.directory / "SHA256SUMS").write_text(f"{'0' * 64}  other.tar.gz\n{sha256(release)}  {name}\n")
+        fetch = 'uname() { echo aarch64; }; processor_of() { :; }; curl() { echo "${@: -1}"; cp "%s/$(basename "${@: -1}")" "${@: -2:1}"; }\n' % self.directory
+        said = self.call(f"{fetch}work=$(mktemp -d -p {self.directory})\nparse --etcd 3.6.17\nfetch_etcd")
+        self.assertIn(f"https://github.com/etcd-io/etcd/releases/download/v3.6.17/{name}\n", said)
         self.assertIn("--etcd requires a version, or", run(SCRIPTS / "setup", "--etcd", "etcd.tar.gz", code=2))
 
     def install_agent(self, curl: str) -> str:
@@ -204,30 +178,28 @@ class SetupTest(unittest.TestCase):
         self.assertIn("sees 0: none", self.call(f"{lsblk}is_blank() {{ [[ $1 == /dev/nvme1n1 ]]; }}\nfind_data_device", code=1))
 
 
-class CertificatesTest(unittest.TestCase):
+class CertificatesTest(DirectoryTest):
     """Tests etcd-aws-certificates, with stubs for root's directories and for AWS."""
 
     def setUp(self) -> None:
-        self.directory = tempfile.TemporaryDirectory()
-        self.addCleanup(self.directory.cleanup)
-        self.own = Path(self.directory.name)
-        (self.own / "authority.pem").write_text(run(CERTIFICATES, "authority"))
-        script = CERTIFICATES.read_text().replace("/etc/etcd-aws", str(self.own)).replace("/var/lib/etcd", str(self.own))
+        super().setUp()
+        (self.directory / "authority.pem").write_text(run(CERTIFICATES, "authority"))
+        script = CERTIFICATES.read_text().replace("/etc/etcd-aws", str(self.directory)).replace("/var/lib/etcd", str(self.directory))
         stand_ins = """install() { mkdir -p "${@: -1}"; }; chown() { :; }; own_address() { echo 10.0.0.1; }
             date() { if [[ $1 == +%s ]]; then echo $(($(command date +%s) + ${DAYS:-0} * 86400)); else command date "$@"; fi; }\n"""
-        (self.own / "certificates").write_text(script + stand_ins)
+        (self.directory / "certificates").write_text(script + stand_ins)
 
     def call(self, commands: str, code: int = 0, **environment: str) -> str:
-        return run("bash", "-ec", f". {self.own}/certificates\n{commands}", code=code, **environment)
+        return run("bash", "-ec", f". {self.directory}/certificates\n{commands}", code=code, **environment)
 
     def renew(self, *names: str, days: int = 0, code: int = 0) -> str:
         """Renews this node's certificate as if `days` had passed. Returns the replaced files."""
-        options = ["--tls-authority", f"{self.own}/authority.pem", *(part for name in names for part in ("--tls-name", name))]
-        (self.own / "setup.options").write_text("\n".join(options) + "\n")
-        return self.call("main renew", code=code, DAYS=str(days)).replace(f"{self.own}/pki/", "")
+        options = ["--tls-authority", f"{self.directory}/authority.pem", *(part for name in names for part in ("--tls-name", name))]
+        (self.directory / "setup.options").write_text("\n".join(options) + "\n")
+        return self.call("main renew", code=code, DAYS=str(days)).replace(f"{self.directory}/pki/", "")
 
     def certificate(self, *what: str) -> str:
-        return run("openssl", "x509", "-in", self.own / "pki/node.pem", "-noout", *what)
+        return run("openssl", "x509", "-in", self.directory / "pki/node.pem", "-noout", *what)
 
     def test_itIsForTheAddressAndForEachName(self) -> None:
         names = ("etcd-Netwo-1.elb.us-east-1.amazonaws.com", "etcd.example.internal")
@@ -244,60 +216,58 @@ class CertificatesTest(unittest.TestCase):
         self.assertEqual("", self.renew("one.internal", days=200))
         self.assertEqual("node.pem\n", self.renew("one.internal", days=250))
         before = self.certificate("-serial")
-        (self.own / "authority.pem").write_text("members:\n")
+        (self.directory / "authority.pem").write_text("members:\n")
         self.assertIn("nothing was changed", self.renew("one.internal", days=250, code=1))
         self.assertEqual(before, self.certificate("-serial"))
 
     def test_aKeyThatACrashHasLeftEmptyOrThatBelongsToAnotherCertificateIsRepaired(self) -> None:
         self.renew()
-        key = self.own / "pki/node-key.pem"
+        key = self.directory / "pki/node-key.pem"
         key.write_text("")
         self.assertEqual(["node-key.pem", "node.pem"], self.renew().split())
         key.write_text(self.call("new_key"))
         self.assertEqual(["node.pem"], self.renew().split())
         self.assertEqual(run("openssl", "pkey", "-in", key, "-pubout"), self.certificate("-pubkey"))
-        (self.own / "pki/token").write_text("")
-        client = self.own / "pki/client.pem"
+        (self.directory / "pki/token").write_text("")
+        client = self.directory / "pki/client.pem"
         client.write_text(client.read_text().split("-----BEGIN EC")[0])
         self.assertEqual(["client.pem", "token"], self.renew().split())
         self.assertEqual("", self.renew())
 
     def test_twoRenewalsAtTheSameTimeWaitForEachOther(self) -> None:
-        (self.own / "setup.options").write_text(f"--tls-authority\n{self.own}/authority.pem\n")
+        (self.directory / "setup.options").write_text(f"--tls-authority\n{self.directory}/authority.pem\n")
         self.call("(main renew) & first=$!; (main renew) & wait $first; wait $!")
 
     def test_theAuthorityOfAnotherClusterIsRefused(self) -> None:
         self.renew()
-        (self.own / "authority.pem").write_text(self.call("date() { echo 2026-12-17T12:00:00Z; }\nmain authority"))
-        (self.own / "member").mkdir()
+        (self.directory / "authority.pem").write_text(self.call("date() { echo 2026-12-17T12:00:00Z; }\nmain authority"))
+        (self.directory / "member").mkdir()
         self.assertIn("contains the authority of another cluster; nothing was changed", self.renew(code=1))
-        (self.own / "member").rmdir()
+        (self.directory / "member").rmdir()
         self.assertIn("ca.pem", self.renew().split())  # the node was off, or is new
 
     def test_aClientsCertificateIsNeitherThatOfAMemberNorDoesItSign(self) -> None:
         self.renew()
-        client = self.own / "client.pem"
-        client.write_text(run(CERTIFICATES, "client", "kube", "--authority", self.own / "authority.pem"))
+        client = write(self.directory / "client.pem", run(CERTIFICATES, "client", "kube", "--authority", self.directory / "authority.pem"))
         verify = ["openssl", "verify", "-purpose", "sslclient", "-CAfile"]
-        run(*verify, self.own / "pki/client-ca.pem", client)
-        self.assertIn("unable to get local issuer", run(*verify, self.own / "pki/ca.pem", client, code=2))
+        run(*verify, self.directory / "pki/client-ca.pem", client)
+        self.assertIn("unable to get local issuer", run(*verify, self.directory / "pki/ca.pem", client, code=2))
         # A certificate that a client has signed must be rejected.
-        signed = f"work={self.own}; {{ echo members:; cat {client}; }} >$work/authority; new_key >$work/key; sign members 1 /O=etcd $work/key </dev/null"
-        (self.own / "signed.pem").write_text(self.call(signed))
-        run(*verify, self.own / "pki/client-ca.pem", "-untrusted", client, self.own / "signed.pem", code=2)
+        signed = f"work={self.directory}; {{ echo members:; cat {client}; }} >$work/authority; new_key >$work/key; sign members 1 /O=etcd $work/key </dev/null"
+        (self.directory / "signed.pem").write_text(self.call(signed))
+        run(*verify, self.directory / "pki/client-ca.pem", "-untrusted", client, self.directory / "signed.pem", code=2)
 
     def test_ofTwoThatReplaceTheSameVersionTheFirstSucceeds(self) -> None:
         # A Secrets Manager stub with one versioned secret, which is empty at first.
-        secret = self.own / "secret"
-        (self.own / "aws-request").write_text(
-            "#!/bin/bash\nrequest=${@: -1}; request=$(<${request#@}) secret=%s\ncase \"$*\" in\n" % secret
-            + '*Get*) [[ -e $secret ]] && printf \'{"VersionId": "%s", "SecretString": "%s"}\' "$(<$secret.current)" "$(<$secret)" ||\n'
-            + '    { echo ResourceNotFoundException; exit 22; } ;;\n'
-            + '*Put*) version=${request##*Token\\": \\"} version=${version%%\\"*} request=${request##*SecretString\\": \\"}\n'
-            + '    if [[ -e $secret.$version ]]; then echo ResourceExistsException; exit 22; fi\n'
-            + '    echo "$version" | tee $secret.$version >$secret.current; printf %s "${request%\\"\\}}" >$secret ;;\nesac\n'
-        )
-        (self.own / "aws-request").chmod(0o755)
+        secret = self.directory / "secret"
+        self.stub("aws-request", r"""request=${@: -1}; request=$(<${request#@}) secret=${0%/*}/secret
+            case "$*" in
+            *Get*) [[ -e $secret ]] || { echo ResourceNotFoundException; exit 22; }
+                printf '{"VersionId": "%s", "SecretString": "%s"}' "$(<$secret.current)" "$(<$secret)" ;;
+            *Put*) version=${request##*Token\": \"} version=${version%%\"*} request=${request##*SecretString\": \"}
+                if [[ -e $secret.$version ]]; then echo ResourceExistsException; exit 22; fi
+                echo "$version" | tee $secret.$version >$secret.current; printf %s "${request%\"\}}" >$secret ;;
+            esac""")
         self.call("""work=$(mktemp -d); cd $work; echo first >1; echo second >2; echo third >3
             read_source secretsmanager:a one; read_source secretsmanager:a other
             write_source secretsmanager:a one 1; write_source secretsmanager:a other 2
@@ -306,38 +276,33 @@ class CertificatesTest(unittest.TestCase):
 
     def start_etcd(self, port: int) -> list[str]:
         """Starts etcd as setup configures it, and returns the command to call it."""
-        script = self.own / "certificates"
+        script = self.directory / "certificates"
         script.write_text(script.read_text().replace("127.0.0.1:2379", f"127.0.0.1:{port}"))
-        pki, client, peer = self.own / "pki", f"https://127.0.0.1:{port}", f"https://127.0.0.1:{port + 1}"
-        options = {"name": "one", "data-dir": self.own / "data", "initial-cluster": f"one={peer}", "log-level": "error",
-                   "listen-client-urls": client, "advertise-client-urls": client, "listen-peer-urls": peer, "initial-advertise-peer-urls": peer,
-                   "client-cert-auth": "true", "trusted-ca-file": pki / "client-ca.pem", "peer-trusted-ca-file": pki / "ca.pem",
-                   "auth-token": f"jwt,priv-key={pki}/token-key.pem,sign-method=ES256"}  # fmt: skip
-        for prefix in ("", "peer-"):
-            options |= {f"{prefix}cert-file": pki / "node.pem", f"{prefix}key-file": pki / "node-key.pem"}
-        etcd = subprocess.Popen([f"{os.environ['ETCD_36']}/bin/etcd", *(f"--{name}={value}" for name, value in options.items())])
-        self.addCleanup(etcd.wait)
-        self.addCleanup(etcd.kill)
-        return [f"{os.environ['ETCD_36']}/bin/etcdctl", f"--endpoints={client}", f"--cacert={pki}/ca.pem"]
+        pki = self.directory / "pki"
+        command = etcd_command("ETCD_36", "one", self.directory / "data", "https://127.0.0.1", port=port)
+        command += ["--log-level=error", "--client-cert-auth", f"--auth-token=jwt,priv-key={pki}/token-key.pem,sign-method=ES256"]
+        for prefix, authority in (("--", "client-ca.pem"), ("--peer-", "ca.pem")):
+            command += [f"{prefix}trusted-ca-file={pki}/{authority}", f"{prefix}cert-file={pki}/node.pem", f"{prefix}key-file={pki}/node-key.pem"]
+        self.stack.enter_context(running(*command, output=None))
+        return [f"{os.environ['ETCD_36']}/bin/etcdctl", f"--endpoints=https://127.0.0.1:{port}", f"--cacert={pki}/ca.pem"]
 
     def test_enablingAuthenticationRevokesEarlierAdministrators(self) -> None:
         self.renew()
         etcdctl = self.start_etcd(23790)
-        mallory = self.own / "mallory.pem"
-        mallory.write_text(run(CERTIFICATES, "client", "mallory", "--authority", self.own / "authority.pem"))
+        mallory = write(self.directory / "mallory.pem", run(CERTIFICATES, "client", "mallory", "--authority", self.directory / "authority.pem"))
         as_mallory = [*etcdctl, f"--cert={mallory}", f"--key={mallory}"]
-        run("bash", "-c", 'until "$@"; do sleep 0.1; done', "bash", *as_mallory, "put", "greeting", "hello")
+        wait_until(lambda: "OK" in run(*as_mallory, "put", "greeting", "hello", code=None), "etcd serves")
         self.assertEqual("node.pem\n", self.renew(days=250))
         shown = run("sh", "-c", "openssl s_client -connect 127.0.0.1:23790 </dev/null 2>/dev/null | openssl x509 -noout -serial")
         self.assertEqual(self.certificate("-serial"), shown)  # etcd uses the new certificate without a restart
         for command in ("role add root", "user add root:secret", "user grant-role root root", "user add mallory:secret", "user grant-role mallory root"):
             run(*as_mallory, *command.split())
-        (self.own / "setup.options").open("a").write(f"--tls-client\n{self.own}/offer.pem\n")
-        (self.own / "offer.pem").touch()
+        (self.directory / "setup.options").open("a").write(f"--tls-client\n{self.directory}/offer.pem\n")
+        (self.directory / "offer.pem").touch()
         self.call("main offer")
         for code, user in ((1, ()), (2, ("--user=root:secret",)), (1, ("--user=mallory:secret",))):
             run(*as_mallory, *user, "user", "list", code=code)
-        client = [*etcdctl, f"--cert={self.own}/offer.pem", f"--key={self.own}/offer.pem"]
+        client = [*etcdctl, f"--cert={self.directory}/offer.pem", f"--key={self.directory}/offer.pem"]
         self.assertIn("hello", run(*client, "get", "--prefix", ""))
         run(*client, "put", "greeting", "hello again")
         run(*client, "put", "etcd-aws/membership-lock", "for ever", code=1)
@@ -354,17 +319,16 @@ class CertificatesTest(unittest.TestCase):
         self.assertIn("--tls-name\none.internal\n--tls-name\ntwo.internal\n", run("bash", "-c", f". {SCRIPTS}/setup\n{commands}"))
 
 
-class BundleTest(unittest.TestCase):
+class BundleTest(DirectoryTest):
     def test_theSameContentGivesTheSameBundle(self) -> None:
-        with tempfile.TemporaryDirectory() as directory:
-            for package in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm"):
-                (Path(directory) / package).write_text(package)
-            java = archive(Path(directory) / "java.tar.gz", "jdk-17/bin/java", b"java")
-            sums = {run(SCRIPTS / "deploy", "bundle", f"{directory}/{name}", "--packages", directory, "--java", java).split()[0] for name in ("a", "b")}
-            self.assertEqual(1, len(sums))
-            run("tar", "-xzf", f"{directory}/a", "-C", directory)
-            for needed in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm", "java/bin/java"):
-                self.assertTrue((Path(directory) / "etcd-aws" / needed).is_file(), needed)
+        for package in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm"):
+            (self.directory / package).write_text(package)
+        java = archive(self.directory / "java.tar.gz", "jdk-17/bin/java", b"java")
+        sums = {run(SCRIPTS / "deploy", "bundle", f"{self.directory}/{name}", "--packages", self.directory, "--java", java).split()[0] for name in ("a", "b")}
+        self.assertEqual(1, len(sums))
+        run("tar", "-xzf", f"{self.directory}/a", "-C", self.directory)
+        for needed in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm", "java/bin/java"):
+            self.assertTrue((self.directory / "etcd-aws" / needed).is_file(), needed)
 
     def test_aNewClusterGetsAnEtcdWithoutKnownFaults(self) -> None:
         version = re.search(r"(?m)^readonly ETCD_VERSION=(\d+)\.(\d+)\.(\d+)$", (SCRIPTS / "deploy").read_text())
@@ -428,23 +392,12 @@ class AwsRequestTest(unittest.TestCase):
     def test_theSignatureIsTheOneThatAwsExpects(self) -> None:
         received: list[tuple[str, str, dict[str, str], bytes]] = []
 
-        class Receiver(http.server.BaseHTTPRequestHandler):
-            def do_POST(self) -> None:
-                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                received.append((self.command, self.path, {name.lower(): value for name, value in self.headers.items()}, body))
-                self.send_response(200)
-                self.end_headers()
+        def receive(request: Request) -> Response:
+            headers = {name.lower(): value for name, value in request.headers}
+            received.append((request.method, request.environ["RAW_URI"], headers, request.get_data()))
+            return Response()
 
-            do_GET = do_POST
-
-            def log_message(self, *_: Any) -> None:
-                pass
-
-        server = http.server.HTTPServer(("127.0.0.1", 0), Receiver)
-        self.addCleanup(server.server_close)
-        self.addCleanup(server.shutdown)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        url = f"http://127.0.0.1:{server.server_port}"
+        url = serve(listen(receive))
         environment = {"AWS_ACCESS_KEY_ID": "AKIA", "AWS_SECRET_ACCESS_KEY": "se/cr+et", "AWS_SESSION_TOKEN": "to/k+en=="}
         json_headers = ("-H", "X-Amz-Target: Logs_20140328.PutLogEvents", "-H", "Content-Type: application/x-amz-json-1.1")
         for arguments in (
@@ -463,7 +416,7 @@ class AwsRequestTest(unittest.TestCase):
             self.assertIn("x-amz-security-token", signed)
 
 
-class StackTest(unittest.TestCase):
+class StackTest(DirectoryTest):
     """deploy and destroy with the real AWS CLI on moto."""
 
     @classmethod
@@ -476,28 +429,22 @@ class StackTest(unittest.TestCase):
             "AWS_ENDPOINT_URL": self.moto, "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "",
             "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
         }  # fmt: skip
-        self.directory = tempfile.TemporaryDirectory()
-        self.addCleanup(self.directory.cleanup)
+        super().setUp()
         # The wrapper records all calls. It skips termination protection, which moto does not support. A file in `answers`
         # runs instead of any call that contains its name.
-        self.calls, self.answers = Path(self.directory.name) / "calls", Path(self.directory.name) / "answers"
+        self.calls, self.answers = self.directory / "calls", self.directory / "answers"
         self.answers.mkdir()
-        cli = Path(self.directory.name) / "aws"
-        cli.write_text(
-            f'#!/bin/bash\necho "$*" >>{self.calls}\nfor answer in {self.answers}/*; do\n'
-            '    if [[ " $* " == *" ${answer##*/} "* ]]; then source "$answer"; fi\ndone\n'
-            'case "$*" in *update-termination-protection*) exit ;; esac\n'
-            f'PATH={os.environ["PATH"]} exec aws "$@"\n'
-        )
-        cli.chmod(0o755)
+        self.stub("aws", f"""echo "$*" >>{self.calls}
+            for answer in {self.answers}/*; do
+                if [[ " $* " == *" ${{answer##*/}} "* ]]; then source "$answer"; fi
+            done
+            [[ $* == *update-termination-protection* ]] || PATH={os.environ["PATH"]} exec aws "$@" """)
         # The files that the curl stub serves.
-        self.downloads = Path(self.directory.name) / "downloads"
+        self.downloads = self.directory / "downloads"
         self.downloads.mkdir()
-        curl = Path(self.directory.name) / "curl"
-        curl.write_text(f'#!/bin/bash\nwhile [[ $1 != -o ]]; do shift; done\necho "download $3" >>{self.calls}\ncp {self.downloads}/"${{3##*/}}" "$2"\n')
-        curl.chmod(0o755)
-        self.environment["PATH"] = f"{self.directory.name}:{os.environ['PATH']}"
-        self.template = Path(self.directory.name) / "template.yaml"
+        self.stub("curl", f'while [[ $1 != -o ]]; do shift; done\necho "download $3" >>{self.calls}\ncp {self.downloads}/"${{3##*/}}" "$2"')
+        self.environment["PATH"] = f"{self.directory}:{os.environ['PATH']}"
+        self.template = self.directory / "template.yaml"
         # A minimal template is enough to test the scripts. moto supports neither Fn::Cidr nor conditions in policies.
         self.template.write_text(
             "Parameters:\n  Size: {Type: String, Default: '10.9.0.0/16'}\n"
@@ -524,7 +471,7 @@ class StackTest(unittest.TestCase):
         self.assertNotIn("--include-nested-stacks", self.calls.read_text())
 
     def test_aTemplateThatWouldDeleteTheGroupIsRefused(self) -> None:
-        group = Path(self.directory.name) / "group.yaml"
+        group = self.directory / "group.yaml"
         group.write_text(
             "Resources:\n  Configuration: {Type: AWS::AutoScaling::LaunchConfiguration, Properties: {ImageId: ami-760aaa0f, InstanceType: t3.micro}}\n"
             "  Group: {Type: AWS::AutoScaling::AutoScalingGroup, Properties: {MinSize: '0', MaxSize: '0', AvailabilityZones: [us-east-1a],"
@@ -550,7 +497,7 @@ class StackTest(unittest.TestCase):
 
     def test_theTemplatesAreReadFromWhereTheBucketIs(self) -> None:
         self.aws("s3api", "create-bucket", "--bucket", "elsewhere", "--create-bucket-configuration", "LocationConstraint=eu-west-1")
-        run("aws", "s3api", "create-bucket", "--bucket", "here", **self.environment)
+        self.aws("s3api", "create-bucket", "--bucket", "here")
         for bucket, host in (("elsewhere", "elsewhere.s3.eu-west-1.amazonaws.com"), ("here", "here.s3.us-east-1.amazonaws.com")):
             self.script("deploy", "stack", bucket, self.template, "--upload", f"s3://{bucket}/a", "--yes")
             self.assertIn(f"--template-url https://{host}/a/templates/template.yaml ", self.calls.read_text())
@@ -562,8 +509,7 @@ class StackTest(unittest.TestCase):
         nobody = {"ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9", "ETCD_LISTEN_METRICS_URLS": "http://127.84.0.9:9"}
         expiry = 'etcd_aws_certificate_expiry_timestamp_seconds{file="%s"} %.9E'
         told = 'etcd_aws_condition{kind="drill_failed"} 1.0\n' + "\n".join(expiry % (file, time.time() + days * 86400) for file, days in (("ca.pem", 3000), ("node.pem", 20.9), ("x.pem", 300)))
-        curl = Path(self.directory.name) / "curl"
-        curl.write_text(f"#!/bin/bash\nif [[ $* == */metrics ]]; then echo '{told}'; else PATH={os.environ['PATH']} exec curl \"$@\"; fi\n")
+        self.stub("curl", f"if [[ $* == */metrics ]]; then echo '{told}'; else PATH={os.environ['PATH']} exec curl \"$@\"; fi\n")
         self.assertIn("BackedUp 0\nCertificateDays 20\n", run(SCRIPTS / "systemd/etcd-aws-metrics", "--print", **self.environment, **nobody))
 
     def test_auditLinesAreSentAsTheyAreLogged(self) -> None:
@@ -572,11 +518,9 @@ class StackTest(unittest.TestCase):
             run("aws", "logs", *call, "--log-group-name", "/etcd-aws/etcd", **self.environment)
         lines = ['audit {"at":"2026-12-17","why":"it \\\\ ended"}', 'audit {"at":"2026-12-18","members":["ü"]}']
         entries = [{"MESSAGE": line, "__CURSOR": f"s={number}", "__REALTIME_TIMESTAMP": f"{time.time_ns() // 1000}"} for number, line in enumerate(lines)]
-        journal = Path(self.directory.name) / "journalctl"
-        journal.write_text("#!/bin/sh\necho journalctl $* >>%s\ncat <<'END'\n%s\nEND\n" % (self.calls, "\n".join(json.dumps(entry, ensure_ascii=False) for entry in entries)))
-        journal.chmod(0o755)
-        (Path(self.directory.name) / "curl").unlink()
-        state = {"ETCD_AWS_AUDIT_LOG": "/etcd-aws/etcd", "STATE_DIRECTORY": self.directory.name}
+        self.stub("journalctl", "echo journalctl $* >>%s\ncat <<'END'\n%s\nEND\n" % (self.calls, "\n".join(json.dumps(entry, ensure_ascii=False) for entry in entries)))
+        (self.directory / "curl").unlink()
+        state = {"ETCD_AWS_AUDIT_LOG": "/etcd-aws/etcd", "STATE_DIRECTORY": self.directory}
         run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **region, **state)
         events = self.aws("logs", "get-log-events", "--log-group-name", "/etcd-aws/etcd", "--log-stream-name", "audit")["events"]
         self.assertEqual(lines, [event["message"] for event in events])
@@ -596,17 +540,14 @@ class StackTest(unittest.TestCase):
 
     def put_template(self, name: str, values: dict[str, str]) -> Path:
         """Writes a template that moto supports. moto cannot keep a list parameter during a stack update."""
-        place = Path(self.directory.name) / f"cloudformation/{name}.yaml"
-        place.parent.mkdir(exist_ok=True)
         subnets = json.dumps(values.pop("SubnetIds", "").split(","))
         template = json.loads(body_of(name, values).replace('{"Ref": "SubnetIds"}', subnets))
         template["Parameters"].pop("SubnetIds", None)
-        place.write_text(yaml.safe_dump(template))
-        return place
+        return write(self.directory / f"cloudformation/{name}.yaml", yaml.safe_dump(template))
 
     def release(self, name: str, machine: int = AMD64) -> str:
         """Offers an etcd release for download, and returns its SHA-256."""
-        checksum = hashlib.sha256(archive(self.downloads / name, "etcd-linux/etcd", elf(machine) + name.encode()).read_bytes()).hexdigest()
+        checksum = sha256(archive(self.downloads / name, "etcd-linux/etcd", elf(machine) + name.encode()))
         with (self.downloads / "SHA256SUMS").open("a") as sums:
             sums.write(f"{checksum}  {name}\n")
         return checksum
@@ -623,20 +564,20 @@ class StackTest(unittest.TestCase):
         """A template with parameters like those of etcd-peers.yaml, and a resource that moto supports."""
         names = {"BundleUrl": "", "BundleSha256": "", "EtcdUrl": "", "EtcdSha256": "", "Architecture": "\n    Default: amd64"}
         parameters = "".join(f"  {name}:\n    Type: String{default}\n" for name, default in names.items())
-        template = Path(self.directory.name) / "etcd.yaml"
+        template = self.directory / "etcd.yaml"
         template.write_text(f"Parameters:\n{parameters}Resources:\n  Vpc: {{Type: AWS::EC2::VPC, Properties: {{CidrBlock: 10.9.0.0/16}}}}\n")
         return template
 
     def test_nodesFindEtcdAndTheBundleInTheBucket(self) -> None:
-        run("aws", "s3api", "create-bucket", "--bucket", "here", **self.environment)
+        self.aws("s3api", "create-bucket", "--bucket", "here")
         checksum = self.release("etcd-v3.6.17-linux-amd64.tar.gz")
-        bundle = archive(Path(self.directory.name) / "b.tar.gz", "etcd-aws/LICENSE", b"")
+        bundle = archive(self.directory / "b.tar.gz", "etcd-aws/LICENSE", b"")
         create = ["deploy", "stack", "etcd", self.etcd_template(), "--yes"]
         self.assertIn("nodes install from your bucket: add --upload", self.script(*create, code=2))
         self.script(*create, "--upload", "s3://here/a", "--bundle", bundle)
         told = self.given("etcd")
         self.assertEqual((f"s3://here/a/etcd-{checksum}.tar.gz", checksum), (told["EtcdUrl"], told["EtcdSha256"]))
-        self.assertEqual(hashlib.sha256(bundle.read_bytes()).hexdigest(), told["BundleSha256"])
+        self.assertEqual(sha256(bundle), told["BundleSha256"])
         for name in ("Bundle", "Etcd"):
             self.assertIn(told[f"{name}Url"].removeprefix("s3://here/"), self.objects("here"))
 
@@ -648,7 +589,7 @@ class StackTest(unittest.TestCase):
         self.assertEqual(told | {"BundleSha256": SUM}, self.given("etcd"))
 
     def test_theNewestImageIsLookedUpOnceAndThenOnlyIfAskedFor(self) -> None:
-        template = Path(self.directory.name) / "image.yaml"
+        template = self.directory / "image.yaml"
         template.write_text(
             "Parameters:\n  Size:\n    Type: String\n    Default: 1\n  ImageId:\n    Type: String\n  Architecture:\n    Type: String\n    Default: arm64\n"
             "Resources:\n  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.9.0.0/16, Tags: [{Key: Image, Value: !Ref ImageId}]}}\n"
@@ -673,7 +614,7 @@ class StackTest(unittest.TestCase):
         template.write_text(template.read_text().replace("Parameters:\n", "Parameters:\n  InstanceType:\n    Type: String\n    Default: ''\n"))
         self.release("amd64.tar.gz")
         self.release("arm64.tar.gz", ARM64)
-        java = archive(Path(self.directory.name) / "arm.tar.gz", "etcd-aws/java/bin/java", elf(ARM64))
+        java = archive(self.directory / "arm.tar.gz", "etcd-aws/java/bin/java", elf(ARM64))
         deploy = ["deploy", "stack", "etcd", template, "--yes", "--upload", "s3://none/a"]
         fits = ["--parameter", "EtcdUrl=https://example.com/amd64.tar.gz"]
         (self.answers / "describe-instance-types").write_text("echo arm64\nexit\n")
@@ -689,7 +630,7 @@ class StackTest(unittest.TestCase):
     def test_aBucketInAnotherRegionIsRefusedForWhatNodesInstall(self) -> None:
         self.aws("s3api", "create-bucket", "--bucket", "elsewhere", "--create-bucket-configuration", "LocationConstraint=eu-west-1")
         self.release("etcd-v3.6.17-linux-amd64.tar.gz")
-        bundle = archive(Path(self.directory.name) / "b.tar.gz", "etcd-aws/LICENSE", b"")
+        bundle = archive(self.directory / "b.tar.gz", "etcd-aws/LICENSE", b"")
         said = self.script("deploy", "stack", "etcd", self.etcd_template(), "--upload", "s3://elsewhere/a", "--bundle", bundle, "--yes", code=1)
         self.assertIn("a new node must not depend on another region", said)
         self.assertEqual([], self.objects("elsewhere"))
@@ -702,7 +643,7 @@ class StackTest(unittest.TestCase):
         (network,) = self.aws("cloudformation", "describe-stacks", "--stack-name", "network")["Stacks"]
         values = {output["OutputKey"]: output["OutputValue"] for output in network["Outputs"]}
         values |= {"BundleUrl": "s3://bucket/a/b.tar.gz", "BundleSha256": SUM, "ImageId": IMAGE}
-        run("aws", "s3api", "create-bucket", "--bucket", "bucket", **self.environment)
+        self.aws("s3api", "create-bucket", "--bucket", "bucket")
         old, new = self.release("etcd-v3.6.17-linux-amd64.tar.gz"), self.release("new.tar.gz")
         (self.answers / "describe-images").write_text("printf 'x86_64\\t/dev/xvda\\n'\nexit\n")
         template = self.put_template("etcd-peers", values)
@@ -710,13 +651,13 @@ class StackTest(unittest.TestCase):
         self.script("deploy", "stack", "etcd", template, *given, "--yes")
         self.assertEqual(3, self.group()["DesiredCapacity"])
 
-        os.symlink(SCRIPTS, f"{self.directory.name}/scripts")
+        os.symlink(SCRIPTS, f"{self.directory}/scripts")
         for section, part, variables in (
             ("Grow or shrink", "ClusterSize=5", {}),
             ("Upgrade etcd", "scripts/deploy", {"ETCD_URL": "https://example.com/new.tar.gz", "ETCD_SHA256": new}),
             ("Upgrade etcd", "scripts/deploy", {"ETCD_URL": f"s3://bucket/a/etcd-{old}.tar.gz", "ETCD_SHA256": old}),
         ):
-            commands = f"cd {self.directory.name}\n{runbooks.block(section, part)}"
+            commands = f"cd {self.directory}\n{runbooks.block(section, part)}"
             run("bash", "-ec", commands, text="yes\n", **self.environment, **variables)
         group = self.group()
         self.assertEqual((5, 5, 6), (group["MinSize"], group["DesiredCapacity"], group["MaxSize"]))
@@ -741,9 +682,5 @@ class DocumentationTest(unittest.TestCase):
         self.assertEqual(set(), {commands for blocks in books.values() for commands in blocks} - run_ones)
 
     def test_everyLinkLeadsToAFileAndAHeading(self) -> None:
-        documents = [*runbooks.ROOT.glob("*.md"), *runbooks.ROOT.glob("*/*.md")]
+        documents = [*ROOT.glob("*.md"), *ROOT.glob("*/*.md")]
         self.assertEqual([], [link for document in documents for link in runbooks.broken_links(document)])
-
-
-if __name__ == "__main__":
-    unittest.main(verbosity=2)
