@@ -351,8 +351,8 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
         for _ in range(options.repetitions):
             with ThreadPoolExecutor(len(launchers)) as pool:
                 runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], java, **settings())) for each in launchers.values()]
-            for option, run in zip(launchers, runs):
-                costs[f"CPU time of a one-shot, JDK {name}"][option].append(run.result().cpu)
+            for option, future in zip(launchers, runs):
+                costs[f"CPU time of a one-shot, JDK {name}"][option].append(future.result().cpu)
         with ExitStack() as stack:
             programs = {
                 option: stack.enter_context(lab.program(instances[0], java, launcher, port, **settings()))

@@ -7,6 +7,7 @@ import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class DiskSpaceIT extends WholeProgramTest {
 
     @Test
     void aNodeThatIsLostWhileTheDatabaseIsFullIsReplacedAndEtcdAcceptsWritesAgain() {
-        LiveGroup live = new LiveGroup(
+        LiveGroup live = live(
                         groupOf(3, Etcd.V3_6),
                         node -> node.with("ETCD_QUOTA_BACKEND_BYTES", "" + QUOTA)
                                 .with("ETCD_AUTO_COMPACTION_MODE", "periodic")
@@ -32,13 +33,8 @@ class DiskSpaceIT extends WholeProgramTest {
 
         String defragmented = live.running().get(0).run("defrag").succeeded();
         // Leadership transfers are not counted, because periodic mode may have made one at the same time.
-        assertEquals(
-                3,
-                defragmented
-                        .lines()
-                        .filter(line -> line.startsWith("defragment the database of "))
-                        .count(),
-                defragmented);
+        Stream<String> steps = defragmented.lines().filter(line -> line.startsWith("defragment the database of "));
+        assertEquals(3, steps.count(), defragmented);
 
         Result doctor = live.running().get(0).run("doctor", "--upgrade-to", "3.7");
         assertEquals(10, doctor.exitCode(), doctor::toString);

@@ -1,8 +1,8 @@
 package io.etcdaws.it;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -12,11 +12,14 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The harness's client for etcd's JSON gateway and the management endpoint. It also reaches isolated nodes. */
 final class EtcdGateway {
+    private static final Gson GSON = new Gson();
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(1))
@@ -25,31 +28,42 @@ final class EtcdGateway {
     private EtcdGateway() {}
 
     /** Calls a node's etcd. The result is empty if the call fails or times out. */
-    static CompletableFuture<Optional<JsonObject>> ask(LabNode node, String path, JsonObject body, Duration limit) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + path))
+    static CompletableFuture<Optional<JsonObject>> ask(
+            LabNode node, String path, Map<String, String> body, Duration limit) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node.labUrl() + "/v3/" + path))
                 .timeout(limit)
-                .POST(BodyPublishers.ofString(body.toString()))
+                .POST(BodyPublishers.ofString(GSON.toJson(body)))
                 .build();
         return HTTP.sendAsync(request, BodyHandlers.ofString())
-                .handle((response, failure) -> failure == null ? read(response) : Optional.empty());
+                .thenApply(EtcdGateway::read)
+                .exceptionally(failure -> Optional.empty());
     }
 
     private static Optional<JsonObject> read(HttpResponse<String> response) {
-        try {
-            return response.statusCode() == 200
-                    ? Optional.of(JsonParser.parseString(response.body()).getAsJsonObject())
-                    : Optional.empty();
-        } catch (JsonParseException | IllegalStateException cut) {
-            return Optional.empty();
-        }
+        return response.statusCode() == 200
+                ? Optional.of(GSON.fromJson(response.body(), JsonObject.class))
+                : Optional.empty();
+    }
+
+    static CompletableFuture<Optional<JsonObject>> status(LabNode node, Duration limit) {
+        return ask(node, "maintenance/status", Map.of(), limit);
+    }
+
+    /** etcd leaves out empty arrays. */
+    static List<JsonElement> array(JsonObject json, String key) {
+        return json.has(key) ? json.getAsJsonArray(key).asList() : List.of();
+    }
+
+    /** A member or cluster id in hexadecimal, as etcdctl and etcd-aws write it. */
+    static String id(JsonObject json, String key) {
+        return Long.toHexString(Long.parseUnsignedLong(json.get(key).getAsString()));
     }
 
     /** Writes a key through a node. Returns whether etcd acknowledged the write. */
     static boolean put(LabNode node, String key, byte[] value, Duration limit) {
-        JsonObject body = new JsonObject();
-        body.addProperty("key", encode(key));
-        body.addProperty("value", Base64.getEncoder().encodeToString(value));
-        return ask(node, "/v3/kv/put", body, limit).join().isPresent();
+        Map<String, String> body =
+                Map.of("key", encode(key), "value", Base64.getEncoder().encodeToString(value));
+        return ask(node, "kv/put", body, limit).join().isPresent();
     }
 
     /** Gets a page of a node's management endpoint. */
@@ -67,7 +81,8 @@ final class EtcdGateway {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String decode(String text) {
+    static String decode(JsonElement json, String key) {
+        String text = json.getAsJsonObject().get(key).getAsString();
         return new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8);
     }
 }

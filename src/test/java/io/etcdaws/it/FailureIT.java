@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A failed run exits with the documented code and changes nothing. */
@@ -44,22 +42,20 @@ class FailureIT extends WholeProgramTest {
     void aFullDiskLeavesTheOldFileAsItWas() throws IOException {
         LabNode node = groupOf(1).node(0);
         Path disk = Files.createDirectories(node.directory().resolve("disk"));
-        Processes.run(directory, "mount -t tmpfs -o size=4k tmpfs " + disk);
+        Processes.run("mount -t tmpfs -o size=4k tmpfs " + disk);
         try {
             Path file = disk.resolve("etcd-peers");
             Files.writeString(file, "old\n");
+            node.with("ETCD_AWS_PEERS_FILE_PATH", file.toString());
 
-            assertEnds(
-                    8,
-                    "space",
-                    node.with("ETCD_AWS_PEERS_FILE_PATH", file.toString()).run("--once"));
+            assertEnds(8, "space", node.run("--once"));
 
             assertEquals("old\n", Files.readString(file));
-            try (Stream<Path> files = Files.list(disk)) {
-                assertEquals(Set.of(file, disk.resolve("etcd-peers.lock")), files.collect(Collectors.toSet()));
-            }
+            assertEquals(
+                    Set.of("etcd-peers", "etcd-peers.lock"),
+                    Set.of(disk.toFile().list()));
         } finally {
-            Processes.run(directory, "umount " + disk);
+            Processes.run("umount " + disk);
         }
     }
 }

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.it.Faults.Fault;
 import io.etcdaws.it.Faults.Lasts;
 import io.etcdaws.it.Recorder.Transition;
+import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Outage;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,20 +23,15 @@ class FaultIT extends SharedGroupTest {
     private static final int SEED = number("SOAK_SEED", 1);
     private static final int FAULTS_IN_A_ROW = 5;
 
-    FaultIT() {
-        super(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)));
-    }
-
     private static int number(String variable, int otherwise) {
         String value = System.getenv(variable);
         return value == null || value.isEmpty() ? otherwise : Integer.parseInt(value);
     }
 
     @Override
-    LiveGroup make(LabGroup group) throws IOException {
-        String network = group.node(0).address().replaceFirst("\\d+$", "");
-        Certificates certificates =
-                new Certificates(directory, IntStream.range(1, 255).mapToObj(host -> network + host));
+    LiveGroup make() {
+        LabGroup group = new LabGroup(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)), directory, Etcd.V3_5);
+        Certificates certificates = new Certificates(directory, group.node(0));
         LiveGroup live = new LiveGroup(group, node -> {
             certificates.protect(node);
             node.with("ETCD_AWS_LOG_LEVEL", "info");
@@ -46,14 +41,20 @@ class FaultIT extends SharedGroupTest {
     }
 
     @Test
-    void eachFaultAlone() {
+    void eachFaultAlone() throws InterruptedException {
         LiveGroup live = live();
         Faults faults = new Faults(live, new Random(SEED));
         for (Fault fault : Fault.values()) {
             int before = transitions().size();
             live.writer().forgetSilence();
-            faults.make(fault, live.leader());
-            Pauses.sleep(fault.lasts().time());
+            faults.inject(fault, live.leader());
+            switch (fault.lasts()) {
+                case FOR_GOOD ->
+                    Awaitility.await("a change after " + fault)
+                            .until(() -> transitions().size() > before);
+                case BRIEFLY -> Thread.sleep(3_000);
+                case LONG -> Thread.sleep(9_000);
+            }
             faults.converge();
             List<Transition> changes =
                     transitions().subList(before, transitions().size());
@@ -83,7 +84,7 @@ class FaultIT extends SharedGroupTest {
     }
 
     @Test
-    void manyFaultsInARow() {
+    void manyFaultsInARow() throws InterruptedException {
         LiveGroup live = live();
         Random random = new Random(SEED);
         Faults faults = new Faults(live, random);
@@ -91,14 +92,14 @@ class FaultIT extends SharedGroupTest {
         long length = Duration.ofMinutes(number("SOAK_MINUTES", 1)).toNanos();
         while (System.nanoTime() - start < length) {
             for (int number = 0; number < FAULTS_IN_A_ROW; number++) {
-                faults.next();
-                Pauses.sleep(Duration.ofMillis(1000 + random.nextInt(4000)));
+                faults.injectAny();
+                Thread.sleep(1000 + random.nextInt(4000));
             }
             faults.converge();
             assertEquals(List.of(), live.violations());
         }
         System.out.printf(
                 "seed %d: the group survived %s, with %d membership changes and %d writes%n",
-                SEED, faults.made(), transitions().size(), live.writer().acknowledged());
+                SEED, faults.injected(), transitions().size(), live.writer().acknowledged());
     }
 }

@@ -21,22 +21,12 @@ import org.awaitility.Awaitility;
 final class Faults {
     /** For how long a fault lasts if nothing else is broken. */
     enum Lasts {
-        /** The group replaces, adds or removes members. That begins within this time. */
-        FOR_GOOD(Duration.ofSeconds(2)),
+        /** The group replaces, adds or removes members. */
+        FOR_GOOD,
         /** The fault is temporary, and the members do not change. */
-        BRIEFLY(Duration.ofSeconds(3)),
+        BRIEFLY,
         /** Also temporary, but longer than it takes to confirm that a member is gone. */
-        LONG(Duration.ofSeconds(9));
-
-        private final Duration time;
-
-        Lasts(Duration time) {
-            this.time = time;
-        }
-
-        Duration time() {
-            return time;
-        }
+        LONG
     }
 
     /** A fault in a group. Many faults affect only one node. */
@@ -78,12 +68,12 @@ final class Faults {
     private static final int LARGEST = 5;
 
     /** A temporary fault. The node is empty if the fault is not on a node. */
-    private record Passing(long untilNanos, String node, Runnable heal) {}
+    private record Temporary(long untilNanos, String node, Runnable heal) {}
 
     private final LiveGroup live;
     private final Random random;
-    private final Map<Fault, Integer> made = new EnumMap<>(Fault.class);
-    private final List<Passing> passing = new ArrayList<>();
+    private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+    private final List<Temporary> temporary = new ArrayList<>();
     private final Set<LabNode> leaving = new HashSet<>();
     private final Set<String> wiped = new HashSet<>();
     private int desired;
@@ -95,18 +85,18 @@ final class Faults {
     }
 
     /** Injects a random fault that the cluster can survive now. */
-    void next() {
+    void injectAny() {
         settle();
         Fault fault;
         LabNode node;
         do {
             fault = Fault.values()[random.nextInt(Fault.values().length)];
             node = live.running().get(random.nextInt(live.running().size()));
-        } while (!bears(fault, node));
-        make(fault, node);
+        } while (!isSurvivable(fault, node));
+        inject(fault, node);
     }
 
-    private boolean bears(Fault fault, LabNode node) {
+    private boolean isSurvivable(Fault fault, LabNode node) {
         return switch (fault) {
             case TERMINATED, REBOOTED, HUNG, CUT_OFF_INBOUND, CUT_OFF_OUTBOUND, CUT_OFF, ETCD_KILLED ->
                 hasQuorumWithout(node);
@@ -131,22 +121,22 @@ final class Faults {
     }
 
     private boolean isTouched(String node) {
-        return passing.stream().anyMatch(one -> one.node().equals(node));
+        return temporary.stream().anyMatch(one -> one.node().equals(node));
     }
 
     private boolean isWhole() {
-        return passing.isEmpty() && leaving.isEmpty() && live.isConverged();
+        return temporary.isEmpty() && leaving.isEmpty() && live.isConverged();
     }
 
     /** Injects a fault. Faults that are not specific to a node ignore the given node. */
-    void make(Fault fault, LabNode node) {
+    void inject(Fault fault, LabNode node) {
         live.recorder().remark(fault + " " + node.id());
-        made.merge(fault, 1, Integer::sum);
+        injected.merge(fault, 1, Integer::sum);
         NodeServices machine = node.machine();
         switch (fault) {
             case TERMINATED -> {
                 live.terminate(node);
-                live.joinAt(node.address());
+                live.join(live.group().launchAt(node.address()));
             }
             case RETIRED -> {
                 retire(node);
@@ -172,11 +162,11 @@ final class Faults {
             case REBOOTED -> {
                 machine.powerOff();
                 machine.boot();
-                passes(node.id(), () -> {});
+                healLater(node.id(), () -> {});
             }
             case HUNG -> {
                 machine.signal("STOP");
-                passes(node.id(), () -> machine.signal("CONT"));
+                healLater(node.id(), () -> machine.signal("CONT"));
             }
             case CUT_OFF_INBOUND -> cutOff(node, Cut.INBOUND);
             case CUT_OFF_OUTBOUND -> cutOff(node, Cut.OUTBOUND);
@@ -185,14 +175,14 @@ final class Faults {
             case PROGRAM_KILLED -> machine.periodic().kill();
             case PROGRAM_HUNG -> {
                 machine.periodic().signal("STOP");
-                passes("", () -> machine.periodic().signal("CONT"));
+                healLater("", () -> machine.periodic().signal("CONT"));
             }
             case QUORUM_LOST -> {
                 List<NodeServices> lost = withOthers(node, live.running().size() / 2 + 1)
                         .map(LabNode::machine)
                         .toList();
                 lost.forEach(NodeServices::powerOff);
-                passes("", () -> lost.forEach(NodeServices::boot));
+                healLater("", () -> lost.forEach(NodeServices::boot));
             }
             case AWS_THROTTLES -> breakAws(action -> Outage.THROTTLED);
             case AWS_FAILS -> breakAws(action -> Outage.SERVER_ERROR);
@@ -203,7 +193,7 @@ final class Faults {
                 breakAws(action -> action.equals("DescribeInstances") ? Outage.EMPTY : Outage.NONE);
             case METADATA_GONE -> {
                 live.aws().failMetadata(instance -> Outage.SERVER_ERROR);
-                passes("", () -> live.aws().failMetadata(instance -> Outage.NONE));
+                healLater("", () -> live.aws().failMetadata(instance -> Outage.NONE));
             }
         }
     }
@@ -226,37 +216,37 @@ final class Faults {
 
     private void cutOff(LabNode node, Cut cut) {
         Firewall.cut(node, cut);
-        passes(node.id(), () -> Firewall.heal(node));
+        healLater(node.id(), () -> Firewall.heal(node));
     }
 
     private void breakAws(Function<String, Outage> byAction) {
         live.aws().failApis(byAction);
-        passes("", () -> live.aws().failApis(action -> Outage.NONE));
+        healLater("", () -> live.aws().failApis(action -> Outage.NONE));
     }
 
-    private void passes(String node, Runnable heal) {
+    private void healLater(String node, Runnable heal) {
         Duration time = Duration.ofMillis(2000 + random.nextInt(6000));
-        passing.add(new Passing(System.nanoTime() + time.toNanos(), node, heal));
+        temporary.add(new Temporary(System.nanoTime() + time.toNanos(), node, heal));
     }
 
     /** Heals expired faults and terminates released instances. */
     private void settle() {
         long now = System.nanoTime();
-        heal(passing.stream().filter(one -> one.untilNanos() <= now).toList());
+        heal(temporary.stream().filter(one -> one.untilNanos() <= now).toList());
         List<LabNode> gone = leaving.stream().filter(live::isReleased).toList();
         gone.forEach(live::terminate);
         leaving.removeAll(gone);
     }
 
-    private void heal(List<Passing> over) {
-        passing.removeAll(over);
+    private void heal(List<Temporary> over) {
+        temporary.removeAll(over);
         over.forEach(one -> one.heal().run());
     }
 
     /** Heals all temporary faults, then waits until the members match the group and all instances are in service. */
     void converge() {
         live.recorder().remark("all healed");
-        heal(List.copyOf(passing));
+        heal(List.copyOf(temporary));
         Awaitility.await("the group to be whole").until(() -> {
             settle();
             return isWhole()
@@ -268,7 +258,7 @@ final class Faults {
     }
 
     /** How often each fault was injected. */
-    Map<Fault, Integer> made() {
-        return made;
+    Map<Fault, Integer> injected() {
+        return injected;
     }
 }

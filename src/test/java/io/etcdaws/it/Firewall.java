@@ -49,9 +49,9 @@ final class Firewall {
     /** Removes the rules of this run, or of an earlier run that was killed. */
     static void remove() {
         for (String table : TABLES) {
-            tryIptables(table, "-D OUTPUT -j " + CHAIN);
-            tryIptables(table, "-F " + CHAIN);
-            tryIptables(table, "-X " + CHAIN);
+            for (String action : List.of("-D OUTPUT -j", "-F", "-X")) {
+                Processes.shell("iptables -w -t " + table + " " + action + " " + CHAIN);
+            }
         }
     }
 
@@ -93,12 +93,6 @@ final class Firewall {
     }
 
     private static void iptables(String table, String arguments) {
-        tryIptables(table, arguments).ifPresent(said -> {
-            throw new AssertionError(said);
-        });
-    }
-
-    private static Optional<String> tryIptables(String table, String arguments) {
-        return Processes.tell("iptables -w -t " + table + " " + arguments);
+        Processes.run("iptables -w -t " + table + " " + arguments);
     }
 }

@@ -23,12 +23,13 @@ class HandOverIT extends WholeProgramTest {
         String url = "http://etcd-1.example:2380";
         Path hosts = Files.writeString(directory.resolve("hosts"), old.address() + " etcd-1.example\n");
         old.setUpByHand("etcd-1", url);
-        old.givePeers("ETCD_INITIAL_CLUSTER_STATE=new\nETCD_NAME=etcd-1\nETCD_INITIAL_CLUSTER=etcd-1=" + url + "\n");
+        old.writePeersFile(
+                "ETCD_INITIAL_CLUSTER_STATE=new\nETCD_NAME=etcd-1\nETCD_INITIAL_CLUSTER=etcd-1=" + url + "\n");
         old.startEtcd();
         LabGroup.awaitHealthy(List.of(old));
         old.killEtcd();
-        LiveGroup live = new LiveGroup(group, node -> node.resolvingBy(hosts));
-        live.holdsUpInstances();
+        LiveGroup live = live(group, node -> node.resolvingBy(hosts));
+        live.enableHooks();
         live.switchOn(old);
         LabGroup.awaitHealthy(List.of(old));
 
@@ -42,7 +43,8 @@ class HandOverIT extends WholeProgramTest {
         assertEquals("Terminating:Wait", live.lifecycle(old));
 
         LabNode fresh = live.join();
-        live.awaitGone(old);
+        Awaitility.await("the completed hook").until(() -> live.isReleased(old));
+        live.terminate(old);
         LabGroup.awaitMembers(List.of(fresh));
         live.verify();
     }
@@ -50,9 +52,9 @@ class HandOverIT extends WholeProgramTest {
     @ParameterizedTest
     @CsvSource({"3, V3_6", "2, V3_5"})
     void aQuorumThatLosesPowerWhileItIsTerminatedServesAgain(int nodes, Etcd version) {
-        LiveGroup live = new LiveGroup(groupOf(3, version)).formed();
+        LiveGroup live = live(groupOf(3, version)).formed();
         List<LabNode> old = live.running().subList(0, nodes);
-        live.holdsUpInstances();
+        live.enableHooks();
 
         old.forEach(node -> node.machine().powerOff());
         old.forEach(live::retire);

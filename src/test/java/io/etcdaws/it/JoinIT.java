@@ -35,8 +35,7 @@ class JoinIT extends WholeProgramTest {
 
         // A member that serves stays, whatever AWS says.
         three.cloud().lose(three.node(1).id());
-        assertEquals(LabGroup.existingClusterFile(fresh, after), fresh.onceSucceeds());
-        fresh.startEtcd();
+        assertEquals(LabGroup.existingClusterFile(fresh, after), fresh.decideAndStartEtcd());
         LabGroup.awaitMembers(after);
     }
 
@@ -58,8 +57,7 @@ class JoinIT extends WholeProgramTest {
         LabNode fresh = three.launch();
         List<LabNode> after = List.of(three.node(0), three.node(1), fresh);
 
-        assertEquals(LabGroup.existingClusterFile(fresh, after), fresh.onceSucceeds());
-        fresh.startEtcd();
+        assertEquals(LabGroup.existingClusterFile(fresh, after), fresh.decideAndStartEtcd());
         LabGroup.awaitMembers(after);
     }
 
@@ -92,8 +90,7 @@ class JoinIT extends WholeProgramTest {
         second.onceSucceeds();
         group.node(0).etcdctl("put", "still", "writable").succeeded();
         second.startEtcd();
-        third.onceSucceeds();
-        third.startEtcd();
+        third.decideAndStartEtcd();
 
         LabGroup.awaitMembers(group.nodes());
     }

@@ -25,12 +25,7 @@ import org.junit.jupiter.api.Assertions;
 final class LabGroup {
     private static final AtomicInteger NUMBERS = new AtomicInteger(1);
 
-    private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
-
-    static {
-        // Steps that normally take seconds can take minutes while other tests run.
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
-    }
+    static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "aws");
 
     private final Cloud cloud;
     private final EmulatedAws aws;
@@ -66,16 +61,10 @@ final class LabGroup {
     }
 
     private LabNode nodeOf(CloudInstance instance, String name) {
+        String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
         return new LabNode(cloud, name, instance.address(), directory, version, etcdFlags)
                 .with("AWS_ENDPOINT_URL", apis)
-                .with(
-                        "AWS_EC2_METADATA_SERVICE_ENDPOINT",
-                        aws.serveMetadata(instance).toCompletableFuture().join());
-    }
-
-    /** A program of the etcd release that the nodes run. */
-    String binary(String program) {
-        return version.binary(program);
+                .with("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
     }
 
     LabNode launch() {
@@ -129,7 +118,7 @@ final class LabGroup {
 
     /** Starts all nodes' etcd as a healthy cluster without the program, from the files that it would have written. */
     LabGroup serving() {
-        nodes.forEach(node -> node.givePeers(newClusterFile(node, nodes)));
+        nodes.forEach(node -> node.writePeersFile(newClusterFile(node, nodes)));
         nodes.forEach(LabNode::startEtcd);
         awaitHealthy(nodes);
         return this;
@@ -147,8 +136,7 @@ final class LabGroup {
     /** The member list as a node has it: peer URL to {@code name}, {@code unstarted} or {@code learner}. */
     static Map<String, String> members(LabNode node) {
         Map<String, String> members = new LinkedHashMap<>();
-        for (String line :
-                node.etcdctl("member", "list").succeeded().lines().sorted().toList()) {
+        for (String line : node.etcdctl("member", "list").succeeded().lines().toList()) {
             String[] fields = line.split(", ", -1);
             String state = fields[1].equals("unstarted") || fields[4].isEmpty() ? "unstarted" : fields[2];
             members.put(fields[3], fields[5].equals("true") ? "learner " + state : state);
@@ -158,11 +146,9 @@ final class LabGroup {
 
     /** The cluster id that a node reports, in the format of the logs and the group's mark. */
     static String clusterId(LabNode node) {
-        JsonObject list = EtcdGateway.ask(node, "/v3/cluster/member/list", new JsonObject(), Duration.ofSeconds(5))
-                .join()
-                .orElseThrow();
-        String decimal = list.getAsJsonObject("header").get("cluster_id").getAsString();
-        return Long.toHexString(Long.parseUnsignedLong(decimal));
+        JsonObject status =
+                EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
+        return EtcdGateway.id(status.getAsJsonObject("header"), "cluster_id");
     }
 
     /** Waits until these nodes are healthy, and each lists exactly these nodes as started members. */

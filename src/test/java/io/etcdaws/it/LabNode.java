@@ -1,18 +1,17 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.NodeServices;
 import io.etcdaws.sandbox.ProcessTree;
 import io.etcdaws.sandbox.aws.Cloud;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -155,30 +154,26 @@ final class LabNode {
     }
 
     String peers() {
-        try {
-            return Files.readString(peersFile());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return assertDoesNotThrow(() -> Files.readString(peersFile()));
     }
 
     /** Puts a peers file in place that the program has not written. */
-    void givePeers(String file) {
-        try {
-            Files.writeString(peersFile(), file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    void writePeersFile(String file) {
+        assertDoesNotThrow(() -> Files.writeString(peersFile(), file));
     }
 
     /** Starts this node's etcd from the peers file, as its unit does after the start decision. */
     void startEtcd() {
-        Map<String, String> environment = new LinkedHashMap<>();
-        for (String line : peers().lines().toList()) {
-            String[] variable = line.split("=", 2);
-            environment.put(variable[0], variable[1].replace("\"", ""));
-        }
-        etcd = Processes.start(directory, "etcd", environment, etcdCommand()).process();
+        List<String> withPeers = List.of("sh", "-aec", ". ./etcd-peers; exec \"$@\"", "sh");
+        etcd = Processes.start(directory, "etcd", Map.of(), concat(withPeers, etcdCommand()))
+                .process();
+    }
+
+    /** Runs one-shot mode and then starts etcd, as its unit does. Returns the peers file like {@link #onceSucceeds}. */
+    String decideAndStartEtcd(String... arguments) {
+        String file = onceSucceeds(arguments);
+        startEtcd();
+        return file;
     }
 
     private List<String> etcdCommand() {
@@ -239,25 +234,12 @@ final class LabNode {
     }
 
     void wipeData() {
-        if (!Files.exists(dataDirectory())) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(dataDirectory())) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Processes.run("rm -rf " + dataDirectory());
     }
 
     /** The number of member directories that etcd-aws has set aside. */
     long dataSetAside() {
-        try (Stream<Path> files = Files.list(dataDirectory())) {
-            return files.filter(file -> file.getFileName().toString().startsWith("member.old-"))
-                    .count();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return dataDirectory().toFile().list((parent, name) -> name.startsWith("member.old-")).length;
     }
 
     /** Terminates the instance and stops its processes. */

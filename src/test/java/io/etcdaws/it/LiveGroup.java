@@ -1,9 +1,9 @@
 package io.etcdaws.it;
 
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.gson.JsonObject;
-import io.etcdaws.it.ProgramLogs.Audited;
+import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
 import io.etcdaws.sandbox.aws.EmulatedAws;
@@ -12,13 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 
 /** A group whose nodes run periodic mode, under continuous writes and monitoring. */
 final class LiveGroup {
@@ -35,9 +33,11 @@ final class LiveGroup {
     private final LabGroup group;
     private final Consumer<LabNode> setUp;
     private final List<LabNode> running = new CopyOnWriteArrayList<>();
-    private final Set<String> mayGo = ConcurrentHashMap.newKeySet();
+    private final Set<String> mayLeave = ConcurrentHashMap.newKeySet();
     private final Recorder recorder;
     private final Writer writer;
+    private final Repeater polls;
+    private final Repeater writes;
     private Predicate<Change> mayBeUnaudited = change -> false;
 
     /**
@@ -49,12 +49,10 @@ final class LiveGroup {
         this.group = group;
         this.setUp = setUp;
         group.nodes().forEach(this::prepare);
-        recorder = new Recorder(() -> running, group.node(0).directory().resolveSibling(group.name() + "-timeline"));
-        writer = new Writer(() -> running);
-    }
-
-    LiveGroup(LabGroup group) {
-        this(group, node -> {});
+        recorder = new Recorder(running, group.node(0).directory().resolveSibling(group.name() + "-timeline"));
+        writer = new Writer(running);
+        polls = Repeater.start(Duration.ofMillis(200), recorder::poll);
+        writes = Repeater.start(Duration.ofMillis(100), writer::write);
     }
 
     private LabNode prepare(LabNode node) {
@@ -80,15 +78,10 @@ final class LiveGroup {
 
     /** Launches and boots a new instance. */
     LabNode join() {
-        return switchedOn(group.launch());
+        return join(group.launch());
     }
 
-    /** The same, at an address that another instance had before. */
-    LabNode joinAt(String address) {
-        return switchedOn(group.launchAt(address));
-    }
-
-    private LabNode switchedOn(LabNode node) {
+    LabNode join(LabNode node) {
         switchOn(prepare(node));
         return node;
     }
@@ -104,7 +97,7 @@ final class LiveGroup {
     }
 
     /** Enables the group's launch and termination hooks. */
-    void holdsUpInstances() {
+    void enableHooks() {
         group.cloud().setHooks(true);
     }
 
@@ -123,12 +116,6 @@ final class LiveGroup {
     /** Whether a retired node has completed its lifecycle hook. */
     boolean isReleased(LabNode node) {
         return lifecycle(node).equals("Terminating:Proceed");
-    }
-
-    /** Waits until a retired instance has completed its hook, then switches its machine off. */
-    void awaitGone(LabNode node) {
-        Awaitility.await(node.id() + " to be let go").until(() -> isReleased(node));
-        terminate(node);
     }
 
     /**
@@ -150,12 +137,12 @@ final class LiveGroup {
 
     /** Allows this member to leave although it is healthy, because its instance is terminating or lost its disk. */
     void mayLeave(String member) {
-        mayGo.add(member);
+        mayLeave.add(member);
     }
 
     /** Reverts {@link #mayLeave}. */
     void mustStay(String member) {
-        mayGo.remove(member);
+        mayLeave.remove(member);
     }
 
     /**
@@ -194,7 +181,7 @@ final class LiveGroup {
     }
 
     private static boolean leads(LabNode node) {
-        return EtcdGateway.ask(node, "/v3/maintenance/status", new JsonObject(), Duration.ofSeconds(1))
+        return EtcdGateway.status(node, Duration.ofSeconds(1))
                 .join()
                 .filter(status -> status.has("leader")
                         && status.get("leader")
@@ -209,11 +196,7 @@ final class LiveGroup {
 
     /** Waits until the healthy voters are exactly the nodes that are switched on. */
     void awaitConverged() {
-        try {
-            Awaitility.await("the members to be the group").until(this::isConverged);
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError(difference(), e);
-        }
+        Awaitility.await("the members to be the group").untilAsserted(() -> assertEquals("", difference()));
     }
 
     boolean isConverged() {
@@ -222,11 +205,10 @@ final class LiveGroup {
 
     /** Describes how the cluster differs from the expected state; empty if it does not. */
     private String difference() {
-        Set<String> wanted = new TreeSet<>();
-        running.forEach(node -> wanted.add(node.id() + " at " + node.peerUrl()));
-        Set<String> voters = new TreeSet<>();
-        List<Entry> members = recorder.members();
-        members.forEach(entry -> voters.add(entry.toString()));
+        Set<String> wanted = running.stream()
+                .map(node -> node.id() + " at " + node.peerUrl())
+                .collect(toSet());
+        Set<String> voters = recorder.members().stream().map(Entry::toString).collect(toSet());
         Set<String> healthy = recorder.healthyNodes();
         boolean allHealthy = running.stream().allMatch(node -> healthy.contains(node.id()));
         return wanted.equals(voters) && allHealthy
@@ -237,36 +219,36 @@ final class LiveGroup {
     /** Checks the invariants after every test: the members match the group, and no write was lost. */
     void verify() {
         awaitConverged();
-        writer.close();
+        writes.stop();
         assertEquals(Set.of(), writer.lost(), "acknowledged writes that cannot be read");
-        recorder.close();
+        polls.stop();
         assertEquals(List.of(), violations(), () -> "audits: " + ProgramLogs.audits(group.nodes()));
         assertEquals(List.of(), unaudited(), "changes of the member list that no program's log accounts for");
     }
 
     private List<Change> unaudited() {
-        List<Audited> audits = ProgramLogs.audits(group.nodes());
-        return recorder.changes().stream()
+        List<Audit> audits = ProgramLogs.audits(group.nodes());
+        return recorder.transitions().stream()
+                .flatMap(transition -> transition.changes().stream())
                 .filter(change -> !mayBeUnaudited.test(change))
-                .filter(change -> audits.stream().noneMatch(audit -> audit.tells(change.kind(), change.member())))
+                .filter(change -> audits.stream().noneMatch(audit -> audit.describes(change)))
                 .toList();
     }
 
     /** The violated invariants and the forbidden log lines. */
     List<String> violations() {
-        List<String> violations = new ArrayList<>(recorder.violations(mayGo::contains));
+        List<String> violations = new ArrayList<>(recorder.violations(mayLeave::contains));
         for (LabNode node : group.nodes()) {
-            ProgramLogs.lines(node).stream()
-                    .filter(line -> line.message().matches("(?s).*unexpected(:| error).*")
-                            || line.message().contains("NullPointerException"))
+            ProgramLogs.messages(node)
+                    .filter(line -> line.matches("(?s).*(unexpected(:| error)|NullPointerException).*"))
                     .forEach(line -> violations.add(node.id() + " said " + line));
         }
         return violations;
     }
 
     void close() {
-        writer.close();
-        recorder.close();
         group.close();
+        writes.stop();
+        polls.stop();
     }
 }

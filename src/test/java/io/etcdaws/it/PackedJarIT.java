@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -51,16 +50,15 @@ class PackedJarIT extends WholeProgramTest {
     @Test
     void holdsEveryClassThatItsConfigurationNames() throws IOException {
         try (JarFile jar = new JarFile(Tools.jar().toFile())) {
-            TreeSet<String> missing = new TreeSet<>();
-            CLASS.matcher(configuration(jar).root().render(ConfigRenderOptions.concise()))
+            List<String> missing = CLASS.matcher(configuration(jar).root().render(ConfigRenderOptions.concise()))
                     .results()
                     .map(found -> found.group())
                     .filter(name -> name.startsWith("org.") || name.startsWith("com."))
                     .filter(name -> !LEFT_OUT.matcher(name).matches())
                     .filter(name -> jar.getEntry(name.replace('.', '/') + ".class") == null)
-                    .forEach(missing::add);
+                    .toList();
 
-            assertEquals(new TreeSet<>(), missing);
+            assertEquals(List.of(), missing);
         }
     }
 
@@ -84,8 +82,7 @@ class PackedJarIT extends WholeProgramTest {
             List<String> broken = jar.stream()
                     .map(entry -> entry.getName())
                     .filter(name -> name.endsWith(".class"))
-                    .map(name ->
-                            name.substring(0, name.length() - ".class".length()).replace('/', '.'))
+                    .map(name -> name.replace(".class", "").replace('/', '.'))
                     .flatMap(name -> problemOf(loader, name).stream())
                     .toList();
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Outage;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshots;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -33,15 +33,11 @@ class PeriodicIT extends SharedGroupTest {
 
     private final Random moments = new Random(7);
 
-    PeriodicIT() {
-        super(3);
-    }
-
     @Override
-    LiveGroup make(LabGroup group) throws IOException {
+    LiveGroup make() throws IOException {
         configure("");
         return new LiveGroup(
-                group,
+                new LabGroup(3, directory, Etcd.V3_5),
                 node -> node.withArguments("--config", configuration().toString())
                         .with("ETCD_AWS_PEERS_FILE_ON_CHANGE", "cp " + node.peersFile() + " " + copyOfPeers(node)));
     }
@@ -176,14 +172,10 @@ class PeriodicIT extends SharedGroupTest {
     @Test
     void aPeerUrlThatLeadsNowhereIsCorrected() {
         LabNode moved = live().follower();
-        String id = memberAt(moved.peerUrl()).hexadecimalId();
+        String id = memberAt(moved.peerUrl()).id();
+        String nowhere = live().group().outsider("stranger").peerUrl();
 
-        live().leader()
-                .changeMembers(
-                        "member",
-                        "update",
-                        id,
-                        "--peer-urls=" + live().group().outsider("stranger").peerUrl());
+        live().leader().changeMembers("member", "update", id, "--peer-urls=" + nowhere);
 
         Awaitility.await("the change and its correction")
                 .until(() -> transitions().size() == 2 && live().isConverged());
@@ -196,12 +188,13 @@ class PeriodicIT extends SharedGroupTest {
         live.leader().changeMembers("member", "add", "stranger", "--peer-urls=" + stranger.peerUrl());
         List<LabNode> members = new ArrayList<>(live.running());
         members.add(stranger);
-        stranger.givePeers(LabGroup.existingClusterFile(stranger, members));
+        stranger.writePeersFile(LabGroup.existingClusterFile(stranger, members));
         stranger.startEtcd();
         try {
             Awaitility.await("the report")
-                    .until(() ->
-                            live.running().stream().anyMatch(node -> ProgramLogs.said(node, "belongs to no instance")));
+                    .until(() -> live.running().stream()
+                            .flatMap(ProgramLogs::messages)
+                            .anyMatch(message -> message.contains("belongs to no instance")));
             awaitRounds(ROUNDS_TO_REMOVE);
             assertEquals(4, live.recorder().members().size());
         } finally {
@@ -212,7 +205,7 @@ class PeriodicIT extends SharedGroupTest {
 
         Entry member = memberAt(stranger.peerUrl());
         live.mayBeUnaudited(change -> change.member().equals(member.id()));
-        live.leader().changeMembers("member", "remove", member.hexadecimalId());
+        live.leader().changeMembers("member", "remove", member.id());
     }
 
     // Termination notices.
@@ -256,7 +249,7 @@ class PeriodicIT extends SharedGroupTest {
     // Stopping: takes at most 5 s at any point, and leaves no half-written files.
 
     @Test
-    void stopsWhileItStartsAndWhileItChangesTheMembers() throws IOException {
+    void stopsWhileItStartsAndWhileItChangesTheMembers() throws InterruptedException {
         LabNode leader = live().leader();
         stopAtAnyMomentWithin(Duration.ofSeconds(1), leader);
         stopAtAnyMomentWithin(Duration.ofSeconds(4), leader);
@@ -268,7 +261,7 @@ class PeriodicIT extends SharedGroupTest {
     }
 
     @Test
-    void stopsWhileAwsOrTheMetadataOrItsEtcdHang() throws IOException {
+    void stopsWhileAwsOrTheMetadataOrItsEtcdHang() throws InterruptedException {
         LiveGroup live = live();
         LabNode node = live.follower();
 
@@ -287,8 +280,8 @@ class PeriodicIT extends SharedGroupTest {
     }
 
     /** Stops the program and starts it again. */
-    private void stopAtAnyMomentWithin(Duration period, LabNode node) throws IOException {
-        Pauses.sleep(Duration.ofMillis(moments.nextLong(period.toMillis())));
+    private void stopAtAnyMomentWithin(Duration period, LabNode node) throws InterruptedException {
+        Thread.sleep(moments.nextLong(period.toMillis()));
         live().recorder().remark("SIGTERM: " + node.id());
         Process stopped = node.machine().periodic().disable().orElseThrow();
         stopped.destroy();
@@ -296,13 +289,8 @@ class PeriodicIT extends SharedGroupTest {
         // The JVM exits with 143 if the signal arrives before etcd-aws has started.
         assertTrue(Set.of(0, 143).contains(stopped.exitValue()), stopped::toString);
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
-        try (Stream<Path> files = Files.list(node.directory())) {
-            assertEquals(
-                    Set.of("etcd-peers", "etcd-peers.lock"),
-                    Set.copyOf(files.map(file -> file.getFileName().toString())
-                            .filter(name -> name.contains("etcd-peers"))
-                            .toList()));
-        }
+        String[] files = node.directory().toFile().list((parent, name) -> name.contains("etcd-peers"));
+        assertEquals(Set.of("etcd-peers", "etcd-peers.lock"), Set.of(files));
         node.machine().periodic().enable();
         node.machine().supervise();
     }

@@ -1,16 +1,15 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.sandbox.NodeServices;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads the logs of etcd-aws, which have one JSON object per line. */
 final class ProgramLogs {
@@ -18,78 +17,46 @@ final class ProgramLogs {
 
     private ProgramLogs() {}
 
-    record Line(Instant at, String level, String message) {}
-
     /** A membership change as the program has recorded it. */
-    record Audited(Instant at, JsonObject record) {
-        /**
-         * Whether this record describes the given change.
-         *
-         * @param kind such as {@code add}
-         * @param id the member id in unsigned decimal, as in etcd's JSON
-         */
-        boolean tells(String kind, String id) {
-            String member = Long.toHexString(Long.parseUnsignedLong(id));
-            JsonObject change = record.getAsJsonObject("change");
-            boolean ofMember = kind.equals("add")
-                    ? has("after", member) && !has("before", member)
-                    : change.has("member") && change.get("member").getAsString().equals(member);
-            return record.get("outcome").getAsString().startsWith("changed")
-                    && change.get("kind").getAsString().equals(kind)
+    record Audit(JsonObject json) {
+        boolean describes(Recorder.Change seen) {
+            JsonObject change = json.getAsJsonObject("change");
+            boolean ofMember = seen.kind().equals("add")
+                    ? lists("after", seen.member()) && !lists("before", seen.member())
+                    : change.has("member") && text(change, "member").equals(seen.member());
+            return text(json, "outcome").startsWith("changed")
+                    && text(change, "kind").equals(seen.kind())
                     && ofMember;
         }
 
-        private boolean has(String list, String member) {
-            return record.getAsJsonArray(list).asList().stream()
-                    .anyMatch(entry ->
-                            entry.getAsJsonObject().get("id").getAsString().equals(member));
+        private boolean lists(String when, String member) {
+            return json.getAsJsonArray(when).asList().stream()
+                    .anyMatch(entry -> text(entry, "id").equals(member));
         }
     }
 
-    private static Line parse(String text) {
-        JsonObject line = JsonParser.parseString(text).getAsJsonObject();
-        return new Line(
-                Instant.parse(line.get("time").getAsString()),
-                line.get("level").getAsString(),
-                line.get("message").getAsString());
+    private static String text(JsonElement json, String key) {
+        return json.getAsJsonObject().get(key).getAsString();
     }
 
-    private static String read(LabNode node) {
-        Path log = node.directory().resolve(NodeServices.PROGRAM_LOG);
-        try {
-            return Files.exists(log) ? Files.readString(log, StandardCharsets.UTF_8) : "";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** All complete lines of both modes, except what Java 25 prints if it is stopped while it starts. */
-    static List<Line> lines(LabNode node) {
-        String log = read(node);
+    /** The messages of both modes, except what Java 25 prints if it is stopped while it starts. */
+    static Stream<String> messages(LabNode node) {
+        Path file = node.directory().resolve(NodeServices.PROGRAM_LOG);
+        String log = Files.exists(file) ? assertDoesNotThrow(() -> Files.readString(file)) : "";
         return log.substring(0, log.lastIndexOf('\n') + 1)
                 .lines()
                 .filter(line -> !line.startsWith("Runtime.exit(143)"))
                 // A killed process may leave half a line before the next one.
                 .map(line -> line.substring(Math.max(0, line.lastIndexOf("{\"time\":"))))
-                .map(ProgramLogs::parse)
-                .toList();
+                .map(line -> text(JsonParser.parseString(line), "message"));
     }
 
-    /** Whether etcd-aws has logged this text in any run on the node. */
-    static boolean said(LabNode node, String words) {
-        return read(node).contains(words);
-    }
-
-    /** All membership changes that these nodes have recorded, the oldest first. */
-    static List<Audited> audits(List<LabNode> nodes) {
+    static List<Audit> audits(List<LabNode> nodes) {
         return nodes.stream()
-                .flatMap(node -> lines(node).stream())
-                .filter(line -> line.message().startsWith(AUDIT))
-                .map(line -> new Audited(
-                        line.at(),
-                        JsonParser.parseString(line.message().substring(AUDIT.length()))
-                                .getAsJsonObject()))
-                .sorted(Comparator.comparing(Audited::at))
+                .flatMap(ProgramLogs::messages)
+                .filter(message -> message.startsWith(AUDIT))
+                .map(message -> JsonParser.parseString(message.substring(AUDIT.length())))
+                .map(json -> new Audit(json.getAsJsonObject()))
                 .toList();
     }
 }

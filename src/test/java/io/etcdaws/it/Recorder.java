@@ -1,14 +1,13 @@
 package io.etcdaws.it;
 
-import com.google.gson.JsonArray;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,15 +20,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Polls every node's etcd several times a second, even if the node is isolated. Records each change of the member list,
  * and which members were healthy before it. It is independent of etcd-aws.
  */
-final class Recorder implements AutoCloseable {
-    private static final Duration INTERVAL = Duration.ofMillis(200);
+final class Recorder {
     private static final Duration LIMIT = Duration.ofMillis(800);
 
     /**
@@ -40,20 +36,10 @@ final class Recorder implements AutoCloseable {
 
     /** An entry of the member list. */
     record Entry(String id, String name, String peerUrl, boolean learner, boolean started) {
-        /** The id in the format that {@code etcdctl} requires. */
-        String hexadecimalId() {
-            return Long.toHexString(Long.parseUnsignedLong(id));
-        }
-
         @Override
         public String toString() {
             return (name.isEmpty() ? "unnamed" : name) + " at " + peerUrl + (learner ? ", learner" : "")
                     + (started ? "" : ", not started");
-        }
-
-        /** The fields that a membership change can affect. They do not include whether the member has started. */
-        private String place() {
-            return id + peerUrl + learner;
         }
     }
 
@@ -77,20 +63,14 @@ final class Recorder implements AutoCloseable {
      */
     record Transition(
             Instant at, Map<String, Entry> before, Map<String, Entry> after, Set<String> healthy, Set<String> live) {
-        List<Entry> removed() {
-            return before.values().stream()
-                    .filter(entry -> !after.containsKey(entry.id()))
-                    .toList();
-        }
-
-        private List<Change> changes() {
+        List<Change> changes() {
             List<Change> changes = new ArrayList<>();
             before.values().forEach(was -> {
                 Entry is = after.get(was.id());
                 if (is == null) {
                     changes.add(new Change("remove", was.id()));
-                } else if (was.learner() && !is.learner()) {
-                    changes.add(new Change("promote", was.id()));
+                } else if (was.learner() != is.learner()) {
+                    changes.add(new Change(was.learner() ? "promote" : "demote", was.id()));
                 } else if (!was.peerUrl().equals(is.peerUrl())) {
                     changes.add(new Change("update", was.id()));
                 }
@@ -101,12 +81,20 @@ final class Recorder implements AutoCloseable {
             return changes;
         }
 
-        /** Whether a member was added while another one, added before, had not started. */
-        private boolean addsBesideAJoining() {
-            return after.values().stream()
-                            .filter(entry -> entry.name().isEmpty())
-                            .count()
-                    > 1;
+        private List<String> violations(Predicate<String> mayLeave) {
+            List<String> violations = new ArrayList<>();
+            if (!keepsQuorum()) {
+                violations.add("healthy voters below quorum by a change: " + this);
+            }
+            if (after.values().stream().filter(entry -> entry.name().isEmpty()).count() > 1) {
+                violations.add("two are joining at once: " + this);
+            }
+            for (Entry was : before.values()) {
+                if (!after.containsKey(was.id()) && live.contains(was.id()) && !mayLeave.test(was.name())) {
+                    violations.add("a healthy member was removed: " + was + ", " + this);
+                }
+            }
+            return violations;
         }
 
         private boolean keepsQuorum() {
@@ -129,9 +117,8 @@ final class Recorder implements AutoCloseable {
         }
     }
 
-    private final Supplier<List<LabNode>> nodes;
+    private final List<LabNode> nodes;
     private final Path timeline;
-    private final Thread thread = new Thread(this::record, "recorder");
     private final List<Transition> transitions = new ArrayList<>();
     private final Set<String> clusters = new TreeSet<>();
     private final Map<String, Instant> lastHealthy = new HashMap<>();
@@ -140,36 +127,25 @@ final class Recorder implements AutoCloseable {
     private Set<String> nodesHealthyNow = Set.of();
     private long term;
     private long index;
-    private String told = "";
-    private volatile boolean over;
+    private String lastRemark = "";
 
-    /** Starts polling the current nodes, and writes each change to the timeline file. */
-    Recorder(Supplier<List<LabNode>> nodes, Path timeline) {
+    /** Watches the nodes of a list that may change, and writes each change to the timeline file. */
+    Recorder(List<LabNode> nodes, Path timeline) {
         this.nodes = nodes;
         this.timeline = timeline;
-        thread.setDaemon(true);
-        thread.start();
     }
 
-    private void record() {
-        while (!over) {
-            look();
-            Pauses.sleep(INTERVAL);
-        }
-    }
-
-    private void look() {
+    void poll() {
         Map<LabNode, CompletableFuture<Optional<Seen>>> asked = new HashMap<>();
-        nodes.get().forEach(node -> asked.put(node, ask(node)));
+        nodes.forEach(node -> asked.put(node, ask(node)));
         Map<LabNode, Seen> seen = new HashMap<>();
         asked.forEach((node, answer) -> answer.join().ifPresent(found -> seen.put(node, found)));
         take(seen);
     }
 
     private CompletableFuture<Optional<Seen>> ask(LabNode node) {
-        JsonObject nothing = new JsonObject();
-        CompletableFuture<Optional<JsonObject>> list = EtcdGateway.ask(node, "/v3/cluster/member/list", nothing, LIMIT);
-        return EtcdGateway.ask(node, "/v3/maintenance/status", nothing, LIMIT)
+        CompletableFuture<Optional<JsonObject>> list = EtcdGateway.ask(node, "cluster/member/list", Map.of(), LIMIT);
+        return EtcdGateway.status(node, LIMIT)
                 .thenCombine(list, (status, members) -> status.flatMap(one -> members.map(two -> read(one, two))));
     }
 
@@ -178,7 +154,7 @@ final class Recorder implements AutoCloseable {
         for (JsonElement element : list.getAsJsonArray("members")) {
             JsonObject member = element.getAsJsonObject();
             Entry entry = new Entry(
-                    member.get("ID").getAsString(),
+                    EtcdGateway.id(member, "ID"),
                     member.has("name") ? member.get("name").getAsString() : "",
                     member.getAsJsonArray("peerURLs").get(0).getAsString(),
                     member.has("isLearner") && member.get("isLearner").getAsBoolean(),
@@ -186,11 +162,11 @@ final class Recorder implements AutoCloseable {
             members.put(entry.id(), entry);
         }
         JsonObject header = status.getAsJsonObject("header");
-        JsonArray errors = status.has("errors") ? status.getAsJsonArray("errors") : new JsonArray();
         return new Seen(
-                header.get("member_id").getAsString(),
-                header.get("cluster_id").getAsString(),
-                status.has("leader") && errors.asList().stream().allMatch(Recorder::isNoSpace),
+                EtcdGateway.id(header, "member_id"),
+                EtcdGateway.id(header, "cluster_id"),
+                status.has("leader")
+                        && EtcdGateway.array(status, "errors").stream().allMatch(Recorder::isNoSpace),
                 number(status, "raftTerm"),
                 number(status, "raftAppliedIndex"),
                 members);
@@ -224,7 +200,7 @@ final class Recorder implements AutoCloseable {
         healthy.forEach(id -> lastHealthy.put(id, now));
         healthyNow = healthy;
         nodesHealthyNow = healthyNodes;
-        tell(now, "healthy " + healthyNodes + " of " + members.values());
+        remark("healthy " + healthyNodes + " of " + members.values());
     }
 
     private boolean isNewest(Seen one) {
@@ -232,44 +208,24 @@ final class Recorder implements AutoCloseable {
     }
 
     private void follow(Seen newest, Instant now) {
-        if (!members.isEmpty() && !places(members).equals(places(newest.members()))) {
-            Set<String> recently = new TreeSet<>();
-            lastHealthy.forEach((id, at) -> {
-                if (at.isAfter(now.minus(MOMENT))) {
-                    recently.add(id);
-                }
-            });
-            transitions.add(new Transition(now, members, newest.members(), recently, healthyNow));
+        lastHealthy.values().removeIf(at -> !at.isAfter(now.minus(MOMENT)));
+        Transition transition =
+                new Transition(now, members, newest.members(), Set.copyOf(lastHealthy.keySet()), healthyNow);
+        if (!members.isEmpty() && !transition.changes().isEmpty()) {
+            transitions.add(transition);
         }
         members = newest.members();
         term = newest.term();
         index = newest.index();
     }
 
-    private static Set<String> places(Map<String, Entry> members) {
-        return members.values().stream().map(Entry::place).collect(Collectors.toSet());
-    }
-
-    private void tell(Instant now, String what) {
-        if (what.equals(told)) {
-            return;
-        }
-        told = what;
-        try {
-            Files.writeString(
-                    timeline,
-                    now + " " + what + "\n",
-                    StandardCharsets.UTF_8,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Writes a remark into the timeline, such as an injected fault. */
+    /** Writes a remark into the timeline, such as an injected fault. Unchanged lines are not repeated. */
     synchronized void remark(String what) {
-        tell(Instant.now(), what);
+        if (!what.equals(lastRemark)) {
+            lastRemark = what;
+            String line = Instant.now() + " " + what + "\n";
+            assertDoesNotThrow(() -> Files.writeString(timeline, line, CREATE, APPEND));
+        }
     }
 
     /** The nodes whose etcd was healthy in the last poll. */
@@ -299,43 +255,14 @@ final class Recorder implements AutoCloseable {
     /**
      * The violated invariants.
      *
-     * @param mayGo whether a healthy member may leave, because its instance is terminating or lost its disk
+     * @param mayLeave whether a healthy member may leave, because its instance is terminating or lost its disk
      */
-    synchronized List<String> violations(Predicate<String> mayGo) {
+    synchronized List<String> violations(Predicate<String> mayLeave) {
         List<String> violations = new ArrayList<>();
         if (clusters.size() > 1) {
             violations.add("several clusters: " + clusters);
         }
-        for (Transition transition : transitions) {
-            if (!transition.keepsQuorum()) {
-                violations.add("healthy voters below quorum by a change: " + transition);
-            }
-            if (transition.addsBesideAJoining()) {
-                violations.add("two are joining at once: " + transition);
-            }
-            for (Entry removed : transition.removed()) {
-                if (transition.live().contains(removed.id()) && !mayGo.test(removed.name())) {
-                    violations.add("a healthy member was removed: " + removed + ", " + transition);
-                }
-            }
-        }
+        transitions.forEach(transition -> violations.addAll(transition.violations(mayLeave)));
         return violations;
-    }
-
-    /** All recorded changes, the oldest first. */
-    synchronized List<Change> changes() {
-        return transitions.stream()
-                .flatMap(transition -> transition.changes().stream())
-                .toList();
-    }
-
-    @Override
-    public void close() {
-        over = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.sandbox.ProcessTree;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +28,7 @@ class RestoreIT extends WholeProgramTest {
         group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(lost));
         lost.terminate();
         group.cloud().setDesired(3);
-        LiveGroup live = new LiveGroup(group);
+        LiveGroup live = live(group);
         List<LabNode> nodes = Stream.generate(live::join).limit(3).toList();
 
         List<Running> restores = nodes.stream()
@@ -46,12 +44,11 @@ class RestoreIT extends WholeProgramTest {
         live.awaitConverged();
         assertEquals("kept\nyes\n", nodes.get(2).etcdctl("get", "kept").succeeded());
         assertSameData(nodes);
-        live.close();
     }
 
     @Test
     void anInterruptedRestoreIsFinishedByTheNextAndWaitsForOldMembersThatAreDown() {
-        LiveGroup live = new LiveGroup(groupOf(3)).formed();
+        LiveGroup live = live(groupOf(3)).formed();
         LabNode first = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
         Awaitility.await("the mark").until(() -> !live.group().cloud().tags().isEmpty());
@@ -80,19 +77,15 @@ class RestoreIT extends WholeProgramTest {
         assertEquals("kept\nyes\n", others.get(0).etcdctl("get", "kept").succeeded());
         assertSameData(live.running());
         others.forEach(node -> assertEquals(1, node.dataSetAside(), node.id()));
-        live.close();
     }
 
     /** Kills a run as soon as it prints this text, unless it has already exited. */
     private static void killAfter(String said, Running run) {
         Awaitility.await(said)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> !run.process().isAlive() || read(run.stdout()).contains(said));
+                .until(() -> !run.process().isAlive()
+                        || Files.readString(run.stdout()).contains(said));
         ProcessTree.kill(run.process());
-    }
-
-    private static String read(Path file) throws IOException {
-        return Files.exists(file) ? Files.readString(file) : "";
     }
 
     /** Compares all nodes at the same revision, taken from the response to a write. */

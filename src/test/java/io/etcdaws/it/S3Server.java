@@ -33,38 +33,16 @@ final class S3Server {
 
     /** Starts a server that keeps its objects below a directory, and makes the bucket. */
     static void start(Path directory) throws IOException {
-        Path users = Files.writeString(directory.resolve("users.json"), USERS);
-        Processes.start(
-                directory,
-                "seaweedfs",
-                Map.of(),
-                List.of(
-                        Tools.required("SEAWEEDFS"),
-                        "server",
-                        "-dir=" + directory,
-                        "-ip=" + ADDRESS,
-                        "-ip.bind=" + ADDRESS,
-                        "-volume.max=40",
-                        "-master.volumeSizeLimitMB=100",
-                        "-s3",
-                        "-s3.port=" + PORT,
-                        "-s3.config=" + users));
-        Awaitility.await("the S3 server").until(S3Server::listens);
-        String s3api = "env AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 "
+        Files.writeString(directory.resolve("users.json"), USERS);
+        String server = Tools.required("SEAWEEDFS") + " server -dir=" + directory + " -ip=" + ADDRESS + " -ip.bind="
+                + ADDRESS + " -volume.max=40 -master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port=" + PORT;
+        Processes.start(directory, "seaweedfs", Map.of(), List.of(server.split(" ", -1)));
+        Awaitility.await("the S3 server").ignoreExceptions().untilAsserted(() -> new Socket(ADDRESS, PORT).close());
+        String s3api = "env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 "
                 + Path.of(Tools.required("LAB_PYTHON")).resolveSibling("aws") + " --endpoint-url " + URL + " s3api ";
-        Processes.run(directory, s3api + "create-bucket --object-lock-enabled-for-bucket --bucket " + BUCKET);
-        String rule = "{\"DefaultRetention\":{\"Mode\":\"COMPLIANCE\",\"Days\":1}}";
-        String lock = "{\"ObjectLockEnabled\":\"Enabled\",\"Rule\":" + rule + "}";
+        String lock = "'ObjectLockEnabled=Enabled,Rule={DefaultRetention={Mode=COMPLIANCE,Days=1}}'";
+        Processes.run(s3api + "create-bucket --object-lock-enabled-for-bucket --bucket " + BUCKET);
         Processes.run(
-                directory,
                 s3api + "put-object-lock-configuration --bucket " + BUCKET + " --object-lock-configuration " + lock);
-    }
-
-    private static boolean listens() {
-        try (Socket socket = new Socket(ADDRESS, PORT)) {
-            return socket.isConnected();
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

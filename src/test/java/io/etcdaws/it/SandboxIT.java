@@ -9,14 +9,12 @@ import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,37 +69,23 @@ class SandboxIT {
     }
 
     /** Starts the sandbox in its own temporary directory, which identifies all of its processes. */
-    private Running start(String... arguments) {
-        List<String> command = new ArrayList<>(command());
-        command.addAll(List.of("--etcd", Etcd.V3_5.binary("etcd")));
-        command.addAll(List.of(arguments));
-        return Processes.start(directory, "sandbox-" + System.nanoTime(), Map.of(), command);
-    }
-
-    private List<String> command() {
+    private Running start(String... arguments) throws IOException {
+        Path temporary = Files.createDirectories(directory.resolve("tmp"));
         // If the tests run in the background, their processes ignore SIGINT by default.
-        List<String> command = new ArrayList<>(
-                List.of("env", "--default-signal=INT", "JVM_OPTIONS=-Xmx256m -Djava.io.tmpdir=" + temporary()));
+        List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(Tools.runJar());
-        command.add("sandbox");
-        return command;
+        command.addAll(List.of("sandbox", "--etcd", Etcd.V3_5.binary("etcd")));
+        command.addAll(List.of(arguments));
+        Map<String, String> environment = Map.of("JVM_OPTIONS", "-Xmx256m -Djava.io.tmpdir=" + temporary);
+        return Processes.start(directory, "sandbox-" + System.nanoTime(), environment, command);
     }
 
-    private Path temporary() {
-        try {
-            return Files.createDirectories(directory.resolve("tmp"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void assertNothingIsLeft() throws IOException {
-        try (Stream<Path> files = Files.list(temporary())) {
-            assertEquals(List.of(), files.toList());
-        }
+    private void assertNothingIsLeft() {
+        Path temporary = directory.resolve("tmp");
+        assertEquals(List.of(), List.of(temporary.toFile().list()));
         List<String> left = ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())
-                .filter(line -> line.contains(temporary().toString()))
+                .filter(line -> line.contains(temporary.toString()))
                 .toList();
         assertEquals(List.of(), left);
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Recorder.Transition;
-import io.etcdaws.it.Tools.Etcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,14 +26,9 @@ abstract class SharedGroupTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     static Path directory = Path.of("unset");
 
-    private final int nodes;
     private @Nullable LiveGroup live;
     private boolean whole;
     private int before;
-
-    SharedGroupTest(int nodes) {
-        this.nodes = nodes;
-    }
 
     /** The group of all tests of this class. */
     LiveGroup live() {
@@ -47,14 +41,12 @@ abstract class SharedGroupTest {
         return all.subList(before, all.size());
     }
 
-    abstract LiveGroup make(LabGroup group) throws IOException;
+    abstract LiveGroup make() throws IOException;
 
     @BeforeAll
     void form() throws IOException {
-        LiveGroup made = make(new LabGroup(nodes, directory, Etcd.V3_5));
-        live = made;
-        made.formed();
-        made.holdsUpInstances();
+        live = make();
+        live.formed().enableHooks();
         whole = true;
     }
 

@@ -23,9 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,18 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
 
-    private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "snapshots");
-
     @BeforeAll
     static void startServer(@TempDir Path ofServer) throws IOException {
         S3Server.start(ofServer);
         System.setProperty("aws.accessKeyId", "lab");
         System.setProperty("aws.secretAccessKey", "lab");
-    }
-
-    @AfterAll
-    static void stop() {
-        SYSTEM.terminate();
     }
 
     /** A part of the bucket. */
@@ -54,7 +44,7 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     private static SnapshotStore store(String part, String endpoint) {
-        return new S3Store(SYSTEM, URI.create(location(part)), "us-east-1", Optional.of(URI.create(endpoint)));
+        return new S3Store(LabGroup.SYSTEM, URI.create(location(part)), "us-east-1", Optional.of(URI.create(endpoint)));
     }
 
     private static LabNode usingServer(LabNode node, String part) {

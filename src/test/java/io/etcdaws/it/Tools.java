@@ -1,33 +1,38 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 
 /** Locates the tools that {@code scripts/lab/setup} installs, using the variables that it prints. */
 final class Tools {
+    static {
+        // Steps that normally take seconds can take minutes while other tests run.
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(4));
+    }
+
     private Tools() {}
 
     /** An etcd release: its directory holds {@code bin/etcd} and {@code bin/etcdctl}. */
     enum Etcd {
-        V3_4("ETCD_34"),
-        V3_5("ETCD_35"),
-        V3_6("ETCD_36");
+        V3_4,
+        V3_5,
+        V3_6;
 
-        private final String variable;
-
-        Etcd(String variable) {
-            this.variable = variable;
-        }
-
-        String binary(String name) {
-            return existing(Path.of(required(variable), "bin", name)).toString();
+        String binary(String program) {
+            String directory = required(name().replace("V3_", "ETCD_3"));
+            return existing(Path.of(directory, "bin", program)).toString();
         }
     }
 
     /** The /16 of loopback addresses of this test process, such as {@code 127.101.}. Several run side by side. */
     static String network() {
-        return "127." + (Integer.parseInt(property("lab.network")) + Integer.parseInt(property("lab.fork"))) + ".";
+        return "127." + (Integer.parseInt(required("lab.network")) + Integer.parseInt(required("lab.fork"))) + ".";
     }
 
     /** The packed jar under test. */
@@ -37,7 +42,7 @@ final class Tools {
 
     /** The Java that runs the jar; by default the one that runs the tests. */
     private static String javaHome() {
-        return existing(Path.of(property("lab.java.home"))).toString();
+        return existing(Path.of(required("lab.java.home"))).toString();
     }
 
     /** The command that runs the jar as on a node: with its launcher and class archive. */
@@ -46,7 +51,7 @@ final class Tools {
                 "env",
                 "ETCD_AWS_JAVA_HOME=" + javaHome(),
                 "JVM_JAR=" + jar(),
-                "JVM_ARCHIVE=" + existing(Path.of(property("lab.archive"))),
+                "JVM_ARCHIVE=" + existing(Path.of(required("lab.archive"))),
                 "JVM_SETTINGS=/dev/null",
                 Path.of("scripts", "etcd-aws").toAbsolutePath().toString());
     }
@@ -56,28 +61,15 @@ final class Tools {
         return List.of(Path.of(javaHome(), "bin", "java").toString(), "-jar", jar().toString());
     }
 
-    /** Reads a variable from the setup script. A test without its tools fails; it is never skipped. */
-    static String required(String variable) {
-        String value = System.getenv(variable);
-        if (value == null || value.isEmpty()) {
-            throw new IllegalStateException(
-                    variable + " is not set: run the tests through scripts/test, which installs what they need");
-        }
-        return value;
-    }
-
-    static String property(String name) {
-        String value = System.getProperty(name);
-        if (value == null) {
-            throw new IllegalStateException(name + " is not set: run the tests through scripts/test");
-        }
+    /** Reads a system property or a variable. A test without its tools fails; it is never skipped. */
+    static String required(String name) {
+        String value = System.getProperty(name, System.getenv().getOrDefault(name, ""));
+        assertFalse(value.isEmpty(), name + " is not set: run the tests through scripts/test");
         return value;
     }
 
     private static Path existing(Path path) {
-        if (!Files.exists(path)) {
-            throw new IllegalStateException(path + " is missing: run the tests through scripts/test");
-        }
+        assertTrue(Files.exists(path), path + " is missing: run the tests through scripts/test");
         return path;
     }
 }

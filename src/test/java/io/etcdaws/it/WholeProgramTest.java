@@ -1,16 +1,14 @@
 package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.ProcessTree;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +18,7 @@ abstract class WholeProgramTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory = Path.of("unset");
 
-    private @Nullable LabGroup group;
+    private final List<Runnable> cleanUps = new ArrayList<>();
 
     /** A group of that many instances; the only one in its AWS. */
     LabGroup groupOf(int desired) {
@@ -28,30 +26,24 @@ abstract class WholeProgramTest {
     }
 
     LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {
-        LabGroup made = new LabGroup(desired, directory, version, etcdFlags);
-        group = made;
-        return made;
+        LabGroup group = new LabGroup(desired, directory, version, etcdFlags);
+        cleanUps.add(group::close);
+        return group;
+    }
+
+    LiveGroup live(LabGroup group) {
+        return live(group, node -> {});
+    }
+
+    LiveGroup live(LabGroup group, Consumer<LabNode> setUp) {
+        LiveGroup live = new LiveGroup(group, setUp);
+        cleanUps.add(live::close);
+        return live;
     }
 
     @AfterEach
-    void closeGroup() {
-        if (group != null) {
-            group.close();
-        }
-    }
-
-    /** Checks that a node does not start etcd yet, and names what it waits for. */
-    static void assertWaits(String forWhat, LabNode node) {
-        Processes.Running run = node.start("--once");
-        try {
-            Awaitility.await(node.id() + " to wait for " + forWhat)
-                    .until(() -> Files.readAllLines(run.stderr()).stream()
-                            .anyMatch(line -> line.contains("waiting ") && line.contains(forWhat)));
-            assertTrue(run.process().isAlive());
-        } finally {
-            ProcessTree.kill(run.process());
-        }
-        assertFalse(Files.exists(node.peersFile()));
+    void cleanUp() {
+        cleanUps.forEach(Runnable::run);
     }
 
     /** Checks a run's exit code and its message on standard error. */

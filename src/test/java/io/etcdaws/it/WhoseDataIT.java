@@ -1,12 +1,14 @@
 package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.peersfile.EtcdData;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +27,7 @@ class WhoseDataIT extends WholeProgramTest {
         LabGroup three = groupOf(3, Etcd.V3_4).serving();
         three.nodes().forEach(LabNode::killEtcd);
 
-        for (LabNode node : three.nodes()) {
-            node.onceSucceeds();
-            node.startEtcd();
-        }
+        three.nodes().forEach(LabNode::decideAndStartEtcd);
 
         LabGroup.awaitMembers(three.nodes());
         LabNode member = three.node(1);
@@ -36,26 +35,33 @@ class WhoseDataIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            value = Etcd.class,
-            names = {"V3_4", "V3_5"})
+    @EnumSource(names = {"V3_4", "V3_5"})
     void aRestoredClusterThatHasNoQuorumYetIsNotFormedAgain(Etcd version) {
         LabGroup three = groupOf(3, version);
-        restoreOnFirst(three, "etcdctl");
+        restoreOnFirst(three, version.binary("etcdctl"));
 
-        assertWaits("to report its version", three.node(1).knowingItsData());
+        Processes.Running run = three.node(1).knowingItsData().start("--once");
+
+        try {
+            Awaitility.await("the reason to wait")
+                    .until(() -> Files.readAllLines(run.stderr()).stream()
+                            .anyMatch(line -> line.contains("waiting ") && line.contains("to report its version")));
+            assertTrue(run.process().isAlive());
+        } finally {
+            ProcessTree.kill(run.process());
+        }
+        assertFalse(Files.exists(three.node(1).peersFile()));
     }
 
     /** Since 3.6, a restored member reports its cluster version, which another etcd requires to join. */
     @Test
     void aRestoredClusterThatHasNoQuorumYetIsJoinedIfItReportsItsVersion() {
         LabGroup three = groupOf(3, Etcd.V3_6);
-        restoreOnFirst(three, "etcdutl");
+        restoreOnFirst(three, Etcd.V3_6.binary("etcdutl"));
         LabNode joining = three.node(1).knowingItsData();
 
-        assertEquals(LabGroup.existingClusterFile(joining, three.nodes()), joining.onceSucceeds());
+        assertEquals(LabGroup.existingClusterFile(joining, three.nodes()), joining.decideAndStartEtcd());
 
-        joining.startEtcd();
         LabGroup.awaitHealthy(three.nodes().subList(0, 2));
         assertEquals("kept\nyes\n", joining.etcdctl("get", "kept").succeeded());
     }
@@ -63,7 +69,7 @@ class WhoseDataIT extends WholeProgramTest {
     /** Restores a snapshot on the first node, with all nodes in the initial cluster, and starts its etcd alone. */
     private static void restoreOnFirst(LabGroup group, String tool) {
         LabNode node = group.node(0);
-        node.givePeers(LabGroup.newClusterFile(node, List.of(node)));
+        node.writePeersFile(LabGroup.newClusterFile(node, List.of(node)));
         node.startEtcd();
         LabGroup.awaitHealthy(List.of(node));
         Path snapshot = node.directory().resolve("snapshot");
@@ -71,16 +77,13 @@ class WhoseDataIT extends WholeProgramTest {
         node.etcdctl("snapshot", "save", snapshot.toString()).succeeded();
         node.killEtcd();
         node.wipeData();
-        node.givePeers(LabGroup.newClusterFile(node, group.nodes()));
-        Processes.run(
-                node.directory(),
-                group.binary(tool) + " snapshot restore " + snapshot + " --name=" + node.id()
-                        + " --data-dir=" + node.dataDirectory() + " --initial-cluster="
-                        + LabGroup.initialCluster(group.nodes()) + " --initial-advertise-peer-urls=" + node.peerUrl());
+        node.writePeersFile(LabGroup.newClusterFile(node, group.nodes()));
+        Processes.run(tool + " snapshot restore " + snapshot + " --name=" + node.id()
+                + " --data-dir=" + node.dataDirectory() + " --initial-cluster="
+                + LabGroup.initialCluster(group.nodes()) + " --initial-advertise-peer-urls=" + node.peerUrl());
         node.startEtcd();
         Awaitility.await("the restored member")
-                .until(() -> Processes.tell("curl -sSf " + node.peerUrl() + "/members")
-                        .isEmpty());
+                .untilAsserted(() -> Processes.run("curl -sSf " + node.peerUrl() + "/members"));
     }
 
     @ParameterizedTest
@@ -96,13 +99,10 @@ class WhoseDataIT extends WholeProgramTest {
         first.wipeData();
         second.wipeData();
 
-        first.onceSucceeds("--force-new-cluster", old);
-        first.startEtcd();
-        second.onceSucceeds();
-        second.startEtcd();
+        first.decideAndStartEtcd("--force-new-cluster", old);
+        second.decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(first, second));
-        returning.onceSucceeds();
-        returning.startEtcd();
+        returning.decideAndStartEtcd();
 
         LabGroup.awaitMembers(three.nodes());
         String replacement = LabGroup.clusterId(first);
@@ -110,8 +110,7 @@ class WhoseDataIT extends WholeProgramTest {
         assertEquals(replacement, LabGroup.clusterId(returning));
         assertEquals(1, returning.dataSetAside());
         first.killEtcd();
-        first.onceSucceeds("--force-new-cluster", old);
-        first.startEtcd();
+        first.decideAndStartEtcd("--force-new-cluster", old);
         LabGroup.awaitHealthy(List.of(first));
         assertEquals(replacement, LabGroup.clusterId(first), "the flag works once");
     }
@@ -134,7 +133,7 @@ class WhoseDataIT extends WholeProgramTest {
         original.killEtcd();
         original.knowingItsData().onceSucceeds();
         LabNode copy = group.launch().knowingItsData();
-        Processes.run(directory, "cp -a " + original.dataDirectory() + " " + copy.dataDirectory());
+        Processes.run("cp -a " + original.dataDirectory() + " " + copy.dataDirectory());
         String refusal = "was copied from instance " + original.id();
 
         assertEnds(7, refusal, copy.run("--once"));
@@ -149,16 +148,14 @@ class WhoseDataIT extends WholeProgramTest {
     /** etcd creates its database before its write-ahead log. If it exits in between, it has never been a member. */
     @Test
     void filesFromAFailedFirstStartDoNotCountAsData() {
-        LabGroup one = groupOf(1, Etcd.V3_6);
-        LabNode node = one.node(0).knowingItsData();
+        LabNode node = groupOf(1, Etcd.V3_6).node(0).knowingItsData();
         String unreachable = "default=http://localhost:2380,other=http://" + node.address() + ":1";
-        Processes.tell(one.binary("etcd") + " --initial-cluster-state=existing --data-dir=" + node.dataDirectory()
-                + " --initial-cluster=" + unreachable);
+        Processes.shell(Etcd.V3_6.binary("etcd") + " --initial-cluster-state=existing --data-dir="
+                + node.dataDirectory() + " --initial-cluster=" + unreachable);
         assertTrue(Files.exists(node.dataDirectory().resolve("member/snap/db")));
 
-        node.onceSucceeds();
+        node.decideAndStartEtcd();
 
-        node.startEtcd();
         LabGroup.awaitHealthy(List.of(node));
     }
 }
