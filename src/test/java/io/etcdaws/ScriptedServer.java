@@ -50,7 +50,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** The state of the connection after an answer. */
     public enum Then {
-        GOES_ON,
+        STAYS_OPEN,
         HANGS,
         IS_RESET,
         IS_CLOSED
@@ -148,7 +148,7 @@ public final class ScriptedServer implements AutoCloseable {
         }
         int length = body.getBytes(UTF_8).length;
         answer.append("Content-Length: ").append(length).append("\r\n\r\n");
-        return new Answer(answer.append(body).toString(), Then.GOES_ON);
+        return new Answer(answer.append(body).toString(), Then.STAYS_OPEN);
     }
 
     public static Answer raw(String bytes) {
@@ -233,7 +233,7 @@ public final class ScriptedServer implements AutoCloseable {
                 answer = answer(read(in, number));
                 connection.getOutputStream().write(answer.bytes().getBytes(UTF_8));
                 connection.getOutputStream().flush();
-            } while (answer.then() == Then.GOES_ON);
+            } while (answer.then() == Then.STAYS_OPEN);
             if (answer.then() == Then.IS_RESET) {
                 connection.setSoLinger(true, 0);
             }

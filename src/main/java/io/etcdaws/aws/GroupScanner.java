@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
 import java.time.Duration;
@@ -83,8 +82,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         }
     }
 
-    public record LookedUp(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress, Instant at)
-            implements LookUpReply {
+    public record LookedUp(GroupSource.Found found, Instant at) implements LookUpReply {
         @Override
         public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
             return found.apply(this);
@@ -142,7 +140,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
     private Behavior<Command> onLookUp(LookUp lookUp) {
         retrier.call(
                 () -> source.lookUp(lookUp.node(), lookUp.ids(), lookUp.addresses()),
-                found -> lookUp.replyTo().tell(new LookedUp(found.byId(), found.byAddress(), clock.instant())),
+                found -> lookUp.replyTo().tell(new LookedUp(found, clock.instant())),
                 failure -> lookUp.replyTo().tell(new LookUpFailed(failure)));
         return this;
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.aws.GroupSource;
 import io.etcdaws.etcd.ClientUrls;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Continuity;
@@ -171,9 +172,9 @@ final class ObservationDraft {
         return known != null && Duration.between(known.lastRead(), now).compareTo(lookUpMaxAge) < 0;
     }
 
-    void lookedUp(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress, Instant at) {
-        foundById.putAll(byId);
-        foundByAddress.putAll(byAddress);
+    void lookedUp(GroupSource.Found found, Instant at) {
+        foundById.putAll(found.byId());
+        foundByAddress.putAll(found.byAddress());
         lookedUpAt = at;
         answered = true;
     }

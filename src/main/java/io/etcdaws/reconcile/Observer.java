@@ -111,8 +111,8 @@ public final class Observer {
         return Behaviors.same();
     }
 
-    private Behavior<Command> onLookedUp(GroupScanner.LookedUp found) {
-        draft.lookedUp(found.byId(), found.byAddress(), found.at());
+    private Behavior<Command> onLookedUp(GroupScanner.LookedUp reply) {
+        draft.lookedUp(reply.found(), reply.at());
         return done.get();
     }
 }

@@ -367,7 +367,7 @@ class GroupScannerTest {
         Call<Set<InstanceId>, GroupSource.Found> second = lookUps.next();
         assertEquals(Set.of(TWO), second.question());
         second.answer().complete(FOUND);
-        lookUpAsker.expectMessage(new LookedUp(Map.of(), Map.of(), NOON));
+        lookUpAsker.expectMessage(new LookedUp(FOUND, NOON));
         asker.expectNoMessage(Duration.ZERO);
     }
 

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.aws.GroupSource.Found;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Group;
@@ -181,7 +182,7 @@ class ObservationDraftTest {
             round.probed(address(i + 1), peers[i]);
         }
         if (!round.lookUpsNeeded(now).isEmpty() && found != null) {
-            round.lookedUp(found, Map.of(), now);
+            round.lookedUp(new Found(found, Map.of()), now);
         }
         Observation observation = finish(round, now);
         memory = round.memory();

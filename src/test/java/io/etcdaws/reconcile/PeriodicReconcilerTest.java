@@ -16,6 +16,7 @@ import io.etcdaws.aws.AwsFailures;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.LookedUp;
+import io.etcdaws.aws.GroupSource.Found;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.membership.ClusterMark;
@@ -455,7 +456,14 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         assertEquals(2, lookUp.ids().size());
         lookUp.replyTo()
                 .tell(new LookedUp(
-                        Map.of(instance(2).id(), instance(2), instance(3).id(), instance(3)), Map.of(), Samples.T0));
+                        new Found(
+                                Map.of(
+                                        instance(2).id(),
+                                        instance(2),
+                                        instance(3).id(),
+                                        instance(3)),
+                                Map.of()),
+                        Samples.T0));
         Wait wait = (Wait) last().decision().orElseThrow();
         assertTrue(wait.waitingFor().contains("i-0000000b"), wait.toString());
         changer.expectNoMessage(Duration.ZERO);
