@@ -1,5 +1,8 @@
 package io.etcdaws.management;
 
+import java.util.List;
+import io.etcdaws.membership.Member;
+import io.etcdaws.membership.ClusterId;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.Address;
@@ -74,13 +77,20 @@ public final class ObservationJson {
         json.addProperty("address", address.host());
         json.addProperty("state", state.getClass().getSimpleName());
         json.addProperty("detail", state.describe());
-        state.reportedCluster().ifPresent(cluster -> json.addProperty("cluster", cluster.toString()));
+        state.reportedCluster().ifPresent(cluster -> addCluster(json, cluster, state.reportedMembers()));
+        if (state instanceof PeerState.Forming forming) {
+            addCluster(json, forming.cluster(), forming.members());
+        }
         if (state instanceof Serving serving) {
             json.addProperty("version", serving.version());
             json.addProperty("clusterVersion", serving.clusterVersion());
             json.addProperty("healthy", serving.healthy());
         }
-        state.reportedCluster().ifPresent(cluster -> json.add("members", MembersJson.of(state.reportedMembers())));
         return json;
+    }
+
+    private static void addCluster(JsonObject json, ClusterId cluster, List<Member> members) {
+        json.addProperty("cluster", cluster.toString());
+        json.add("members", MembersJson.of(members));
     }
 }

@@ -1,8 +1,10 @@
 package io.etcdaws.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.membership.PeerState;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
@@ -39,6 +41,15 @@ final class PlanReportTest {
         assertTrue(text.contains("/etc/peers would contain:\n  ETCD_INITIAL_CLUSTER_STATE=new\n"), text);
     }
 
+    @Test
+    void reportsTheClusterThatAPeerIsForming() {
+        JsonObject report = JsonParser.parseString(report("me").as(OutputFormat.JSON)).getAsJsonObject();
+        JsonObject peer = report.getAsJsonObject("observation").getAsJsonArray("peers").get(0).getAsJsonObject();
+
+        assertEquals("c1", peer.get("cluster").getAsString());
+        assertEquals(2, peer.getAsJsonArray("members").size());
+    }
+
     private static PlanReport report(String name) {
         InitialCluster content = new InitialCluster(
                 InitialCluster.State.NEW,
@@ -46,8 +57,9 @@ final class PlanReportTest {
                 List.of(new InitialCluster.Entry(name, "http://10.0.0.1:2380")),
                 "token",
                 false);
+        PeerState forming = new PeerState.Forming(Samples.CLUSTER, List.of(Samples.A, Samples.B));
         Observation observation =
-                Samples.observation(Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of());
+                Samples.observation(Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
         Decision decision =
                 new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of()));
         return new PlanReport(
