@@ -1,5 +1,7 @@
 package io.etcdaws.membership;
 
+import java.util.Set;
+import java.util.Collection;
 import io.etcdaws.membership.PeerState.Serving;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,8 +38,14 @@ public record Recheck(Optional<Group> group, Map<Address, Serving> healthy) {
         boolean allowed = decided instanceof Decision.Converged
                 && round % ROUNDS_BETWEEN_FULL_PROBES != 0
                 && healthy.size() > 1
-                && healthy.containsKey(seen.self().address());
+                && healthy.containsKey(seen.self().address())
+                && agreeOnMembers(healthy.values());
         return allowed ? new Recheck(Optional.of(seen.group()), healthy) : NONE;
+    }
+
+    /** Only this node's member is asked for its list again, so that list must be everybody's. */
+    private static boolean agreeOnMembers(Collection<Serving> peers) {
+        return peers.stream().map(peer -> Set.copyOf(peer.members())).distinct().count() == 1;
     }
 
     /** The last state of a peer, if its status is enough in this round. */

@@ -269,6 +269,19 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         assertEquals(1 + 3, etcd.asked.size());
     }
 
+    @Test
+    void keepsProbingAllMembersWhileTheirListsDiffer() {
+        converged();
+        etcd.answer(3, serving(3, A, B));
+        for (int round = 0; round < 10; round++) {
+            scannedLater(THREE_MARKED);
+            fileIsUnchanged();
+        }
+        etcd.asked.clear();
+        scannedLater(THREE_MARKED);
+        assertEquals(3, etcd.asked.size());
+    }
+
     private void noticed(Notice.Kind kind) {
         notices.tell(new NoticeWatcher.Noticed(Optional.of(new Notice(kind, "a notice"))));
     }
