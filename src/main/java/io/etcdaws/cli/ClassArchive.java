@@ -1,8 +1,13 @@
 package io.etcdaws.cli;
 
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.util.Collections;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;
@@ -18,9 +23,8 @@ import java.util.Set;
  * The class archive for a {@link Relaunch}. It is stored beside the jar.
  *
  * @param file its name changes with the jar and with Java, because it is only valid for both
- * @param trusted whether only the owner of the directory can put a file there; an archive contains code
  */
-record ClassArchive(Path jar, Path file, boolean trusted) {
+record ClassArchive(Path jar, Path file) {
     static ClassArchive ofThisJar() throws IOException {
         Path jar = Path.of(System.getProperty("java.class.path")).toRealPath();
         int version = Objects.hash(
@@ -28,23 +32,35 @@ record ClassArchive(Path jar, Path file, boolean trusted) {
                 Files.size(jar),
                 Files.getLastModifiedTime(jar).toMillis(),
                 Runtime.version().toString());
-        Set<PosixFilePermission> access = Files.getPosixFilePermissions(jar.resolveSibling("."));
-        boolean shared =
-                access.contains(PosixFilePermission.GROUP_WRITE) || access.contains(PosixFilePermission.OTHERS_WRITE);
-        return new ClassArchive(jar, Path.of(jar + "." + Integer.toHexString(version) + ".jsa"), !shared);
+        return new ClassArchive(jar, Path.of(jar + "." + Integer.toHexString(version) + ".jsa"));
     }
 
     List<String> options() {
-        return trusted && Files.exists(file) ? List.of("-XX:SharedArchiveFile=" + file) : List.of();
+        return isTrusted(directory()) && isTrusted(file) ? List.of("-XX:SharedArchiveFile=" + file) : List.of();
+    }
+
+    /** Whether only root or this user can change it. An archive contains code. */
+    private static boolean isTrusted(Path path) {
+        try {
+            PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS);
+            return List.of("root", System.getProperty("user.name")).contains(found.owner().getName())
+                    && Collections.disjoint(found.permissions(), Set.of(GROUP_WRITE, OTHERS_WRITE));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private Path directory() {
+        return Objects.requireNonNull(jar.getParent());
     }
 
     /** etcd waits for this process, so another one does the work, at low priority. */
     void createInBackgroundIfMissing() {
-        if (!trusted || Files.exists(file) || !Files.isWritable(jar.resolveSibling("."))) {
+        if (!isTrusted(directory()) || Files.exists(file) || !Files.isWritable(directory())) {
             return;
         }
         List<String> command = Relaunch.java("-cp", jar.toString(), ClassArchive.class.getName());
-        command.addAll(0, List.of("nice", "-n", "19"));
+        command.addAll(0, List.of("/usr/bin/nice", "-n", "19"));
         try {
             startSilently(command);
         } catch (IOException e) {
@@ -55,7 +71,7 @@ record ClassArchive(Path jar, Path file, boolean trusted) {
     /** Creates the archive, unless another process does. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClassArchive archive = ofThisJar();
-        try (FileChannel lock = FileChannel.open(Path.of(archive.jar + ".lock"), CREATE, WRITE)) {
+        try (FileChannel lock = FileChannel.open(Path.of(archive.jar + ".lock"), CREATE, WRITE, NOFOLLOW_LINKS)) {
             if (lock.tryLock() != null && !Files.exists(archive.file)) {
                 archive.deleteOlderOnes();
                 archive.create();
@@ -65,7 +81,7 @@ record ClassArchive(Path jar, Path file, boolean trusted) {
 
     private void deleteOlderOnes() throws IOException {
         try (DirectoryStream<Path> older =
-                Files.newDirectoryStream(jar.resolveSibling("."), jar.getFileName() + ".*.jsa")) {
+                Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa")) {
             for (Path each : older) {
                 Files.delete(each);
             }
@@ -87,7 +103,7 @@ record ClassArchive(Path jar, Path file, boolean trusted) {
     }
 
     /** Without the environment, a rehearsal cannot use this node's settings. */
-    private static Process startSilently(List<String> command) throws IOException {
+    static Process startSilently(List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
         return builder.redirectErrorStream(true)

@@ -11,11 +11,11 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes a plain {@code java -jar etcd-aws.jar --once} fast. A jar cannot set options for its own Java, so it starts a
- * second one with them, and waits for it.
+ * second one with them, and waits for it. Linux kills the second one when the first one ends.
  */
 final class Relaunch {
     private static final String PARENT = "io.etcdaws.parent";
-    private static final long BETWEEN_CHECKS_NANOS = 20_000_000;
+    private static final List<String> END_WITH_PARENT = List.of("/usr/bin/setpriv", "--pdeathsig", "KILL");
     private static final int KILLED = 137;
     private static final Set<String> OPTION_VARIABLES =
             Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
@@ -26,8 +26,8 @@ final class Relaunch {
     static OptionalInt run(List<String> arguments) throws InterruptedException {
         Long parent = Long.getLong(PARENT);
         if (parent != null) {
-            endWith(parent);
-            return OptionalInt.empty();
+            // The parent may have been killed before setpriv ran.
+            return isChildOf(parent) ? OptionalInt.empty() : OptionalInt.of(KILLED);
         }
         List<String> commandLine =
                 List.of(ProcessHandle.current().info().arguments().orElse(new String[0]));
@@ -35,7 +35,8 @@ final class Relaunch {
             return OptionalInt.empty();
         }
         try {
-            return OptionalInt.of(runChild(commandLine.subList(0, commandLine.indexOf("-jar")), arguments));
+            List<String> properties = commandLine.subList(0, commandLine.indexOf("-jar"));
+            return canEndWithParent() ? OptionalInt.of(runChild(properties, arguments)) : OptionalInt.empty();
         } catch (IOException e) {
             return OptionalInt.empty(); // No process was started.
         }
@@ -49,9 +50,21 @@ final class Relaunch {
         }
         // A child process does not inherit open files, such as the one of --config <(...).
         String given = commandLine.toString() + environment.values();
-        return commandLine.subList(0, jar).stream().allMatch(option -> option.startsWith("-D"))
+        return commandLine.subList(0, jar).stream().allMatch(Relaunch::isPlainProperty)
                 && OPTION_VARIABLES.stream().noneMatch(environment::containsKey)
                 && !given.contains("/fd/");
+    }
+
+    /** A JMX agent would open its port in both processes. */
+    private static boolean isPlainProperty(String option) {
+        return option.startsWith("-D") && !option.startsWith("-Dcom.sun.management");
+    }
+
+    /** Whoever kills the first process expects that nothing is changed afterwards. Old versions of setpriv cannot ensure that. */
+    private static boolean canEndWithParent() throws IOException, InterruptedException {
+        List<String> trial = new ArrayList<>(END_WITH_PARENT);
+        trial.add("/bin/true");
+        return ClassArchive.startSilently(trial).waitFor() == 0;
     }
 
     private static int runChild(List<String> properties, List<String> arguments)
@@ -59,6 +72,7 @@ final class Relaunch {
         ClassArchive archive = ClassArchive.ofThisJar();
         List<String> command =
                 java("-D" + PARENT + "=" + ProcessHandle.current().pid());
+        command.addAll(0, END_WITH_PARENT);
         command.addAll(archive.options());
         command.addAll(properties);
         command.addAll(List.of("-jar", archive.jar().toString()));
@@ -83,7 +97,6 @@ final class Relaunch {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx96m",
-                "-XX:+ExitOnOutOfMemoryError",
                 "-Xlog:disable"));
         if (Runtime.version().feature() >= 23) {
             command.add("--sun-misc-unsafe-memory-access=allow");
@@ -92,18 +105,7 @@ final class Relaunch {
         return command;
     }
 
-    /** Whoever kills the first process expects that no member is changed afterwards. */
-    private static void endWith(long parent) {
-        Thread watcher = new Thread(() -> {
-            while (ProcessHandle.current()
-                    .parent()
-                    .filter(now -> now.pid() == parent)
-                    .isPresent()) {
-                LockSupport.parkNanos(BETWEEN_CHECKS_NANOS);
-            }
-            Runtime.getRuntime().halt(KILLED);
-        });
-        watcher.setDaemon(true);
-        watcher.start();
+    private static boolean isChildOf(long parent) {
+        return ProcessHandle.current().parent().filter(it -> it.pid() == parent).isPresent();
     }
 }

@@ -2,6 +2,8 @@ package io.etcdaws.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +16,7 @@ class RelaunchTest {
             -Da=b -jar a.jar   | --once --config a.conf     | HOME              | true
             -jar a.jar         | --config a.conf            | HOME              | false
             -Xmx1g -jar a.jar  | --once                     | HOME              | false
+            -Dcom.sun.management.jmxremote -jar a.jar | --once | HOME | false
             -jar -Xmx1g a.jar  | --once                     | HOME              | false
             -cp a.jar Main     | --once                     | HOME              | false
             -jar a.jar         | --once                     | JAVA_TOOL_OPTIONS | false
@@ -23,5 +26,15 @@ class RelaunchTest {
         List<String> commandLine = List.of((java + " " + arguments).split(" "));
 
         assertEquals(expected, Relaunch.applies(commandLine, List.of(arguments.split(" ")), Map.of(variable, "x")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "chown nobody ., false", "chown nobody a.jsa, false", "chmod g+w ., false", "chmod o+w a.jsa, false", "mv a.jsa b; ln -s b a.jsa, false"})
+    void usesNoArchiveThatAnotherUserCanChange(String change, boolean used, @TempDir Path directory) throws Exception {
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", "umask 022; touch a.jsa; " + change);
+        boolean allowed = shell.directory(directory.toFile()).start().waitFor() == 0; // Only root may change an owner.
+
+        ClassArchive archive = new ClassArchive(directory.resolve("a.jar"), directory.resolve("a.jsa"));
+        assertEquals(used || !allowed, !archive.options().isEmpty());
     }
 }

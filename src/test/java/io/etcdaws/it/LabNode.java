@@ -141,9 +141,9 @@ final class LabNode {
         return start(arguments).await(LIMIT);
     }
 
-    /** The same without the launcher, its flags and its archive. */
-    Result runPlainly(String... arguments) {
-        return start(Tools.runJarPlainly(), arguments).await(LIMIT);
+    /** Starts the jar without the launcher. */
+    Running startPlainly(String... arguments) {
+        return start(Tools.runJarPlainly(), arguments);
     }
 
     /** Runs one-shot mode, which must succeed. Returns the peers file without the initial cluster token. */

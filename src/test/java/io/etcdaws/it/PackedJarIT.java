@@ -1,7 +1,13 @@
 package io.etcdaws.it;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.time.Duration;
+import io.etcdaws.sandbox.ProcessTree;
+import io.etcdaws.it.Processes.Running;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -44,7 +50,23 @@ class PackedJarIT extends WholeProgramTest {
 
     @Test
     void runsWithoutItsLauncher() {
-        groupOf(1).node(0).runPlainly("--once").succeeded();
+        groupOf(1).node(0).startPlainly("--once").await(LabNode.LIMIT).succeeded();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "KILL, 137"})
+    void aSignalToAPlainRunAlsoEndsItsSecondProcess(String signal, int exitCode) {
+        LabGroup incomplete = groupOf(1);
+        incomplete.cloud().setDesired(3);
+        Running run = incomplete.node(0).startPlainly("--once");
+        await().until(() -> Files.readString(run.stderr()).contains("1 of 3 instances"));
+        ProcessHandle second = run.process().children().findFirst().orElseThrow();
+
+        ProcessTree.signal(signal, List.of(run.process().pid()));
+
+        assertEquals(exitCode, run.await(LabNode.LIMIT).exitCode());
+        // A process that has ended has no command, even before it is reaped.
+        await().atMost(Duration.ofSeconds(30)).until(() -> second.info().command().isEmpty());
     }
 
     @Test
