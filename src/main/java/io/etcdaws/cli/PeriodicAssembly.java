@@ -139,7 +139,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
 
     private RoundListener startSnapshotKeeper(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
         if (settings.snapshots().location().isEmpty()) {
-            Backups.NOT_CONFIGURED.condition().ifPresent(it -> log.warn("{}; {}", it.message(), it.wayOut()));
+            Backups.NOT_CONFIGURED.condition().ifPresent(it -> log.warn("{}", it));
             report(Backups.NOT_CONFIGURED);
             return RoundListener.NONE;
         }

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 
 /** The instances and members of an observation, for the page. */
 final class Cards {
+    static final String LEADER = "leader";
     static final String NO_MEMBER = "no member";
 
     private final Observation seen;
@@ -73,7 +74,7 @@ final class Cards {
                 severity(member, state),
                 Describe.states(instance),
                 Move.of(lifecycle),
-                facts(instance.address(), state));
+                facts(instance.address(), member, state));
     }
 
     private Card stray(Member member) {
@@ -87,24 +88,24 @@ final class Cards {
                 severity(Optional.of(member), Optional.of(state)),
                 "",
                 Move.LEAVING,
-                facts(Optional.empty(), Optional.of(state)));
+                facts(Optional.empty(), Optional.of(member), Optional.of(state)));
     }
 
     private String role(Member member) {
         if (cluster.orElseThrow().leads(member)) {
-            return "leader";
+            return LEADER;
         }
-        if (member.voter()) {
-            return "voter";
-        }
-        return member.started() ? "learner" + progress(member) : "learner, not started";
+        return member.voter() ? "voter" : "learner";
     }
 
     /** How far a learner is behind. */
-    private String progress(Member learner) {
+    private Optional<String> progress(Member learner) {
+        if (!learner.started()) {
+            return Optional.of("not started");
+        }
         Stream<Member> leader = members().filter(cluster.orElseThrow()::leads);
         long behind = leader.mapToLong(this::index).sum() - index(learner);
-        return index(learner) > 0 && behind > 0 ? String.format(", %,d entries behind", behind) : "";
+        return index(learner) > 0 && behind > 0 ? Optional.of(String.format("%,d entries behind", behind)) : Optional.empty();
     }
 
     private long index(Member member) {
@@ -121,8 +122,9 @@ final class Cards {
         return Severity.BAD;
     }
 
-    private Map<String, String> facts(Optional<Address> address, Optional<PeerState> state) {
+    private Map<String, String> facts(Optional<Address> address, Optional<Member> member, Optional<PeerState> state) {
         Map<String, String> facts = new LinkedHashMap<>();
+        member.filter(Member::learner).flatMap(this::progress).ifPresent(it -> facts.put("Progress", it));
         address.ifPresent(it -> facts.put("Address", it.host()));
         if (state.isPresent() && state.get() instanceof Serving serving) {
             facts.put("etcd", serving.version());

@@ -105,8 +105,8 @@ final class Timeline {
         if (!before.lifecycle().equals(card.lifecycle())) {
             add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
         }
-        if (!role(before).equals(role(card))) {
-            add(now, Topic.ETCD, card.name() + becomes(role(card), role(before)), evidence);
+        if (!before.role().equals(card.role())) {
+            add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
         } else if (!before.health().equals(card.health())) {
             add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
         }
@@ -124,15 +124,10 @@ final class Timeline {
 
     private static String becomes(String role, String before) {
         return switch (role) {
-            case "leader" -> " is now the leader";
+            case Cards.LEADER -> " is now the leader";
             case Cards.NO_MEMBER -> " is no longer a member";
-            default -> before.equals("leader") ? " is no longer the leader" : " is now a " + role;
+            default -> before.equals(Cards.LEADER) ? " is no longer the leader" : " is now a " + role;
         };
-    }
-
-    /** Without the learner's progress. */
-    private static String role(Card card) {
-        return card.role().split(",", 2)[0];
     }
 
     private void decided(String summary, Reason reason, Instant now) {
@@ -158,7 +153,7 @@ final class Timeline {
                 .forEach(it -> add(now, Topic.ALERT, it.message(), "To fix: " + it.wayOut()));
         before.stream()
                 .filter(it -> !found.contains(it))
-                .forEach(it -> add(now, Topic.ALERT, "solved: " + it.message(), "this round no longer found it"));
+                .forEach(it -> add(now, Topic.ALERT, "resolved: " + it.message(), "this round no longer found it"));
     }
 
     void changed(Audit audit) {

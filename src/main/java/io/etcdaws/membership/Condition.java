@@ -7,6 +7,11 @@ package io.etcdaws.membership;
  * @param wayOut how to fix it
  */
 public record Condition(Kind kind, String message, String wayOut) {
+    @Override
+    public String toString() {
+        return message + ". To fix: " + wayOut;
+    }
+
     public enum Kind {
         /** A cluster without quorum. */
         NO_QUORUM,

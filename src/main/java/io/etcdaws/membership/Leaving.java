@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  *   may be needed.
  *   <li>If this node is not a member, the instance terminates.
  *   <li>A healthy voter keeps its vote until its replacement has one, for at most {@code replace-timeout}.
- *   <li>The member leaves if the others keep tnext quorum.
+ *   <li>The member leaves if the others keep their quorum.
  *   <li>Otherwise it transfers the leadership, and the termination is delayed.
  * </ol>
  *

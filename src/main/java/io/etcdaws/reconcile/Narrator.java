@@ -85,7 +85,7 @@ final class Narrator {
                                 wait.waitingFor(),
                                 reason.why(),
                                 reason.rule(),
-                                toFix(wait.wayOut()));
+                                wait.wayOut().isEmpty() ? "" : ". To fix: " + wait.wayOut());
             }
         } else if (decided.progress() == Progress.NOTHING_TO_DO) {
             if (decision.isNew(decided.summary())) {
@@ -100,10 +100,6 @@ final class Narrator {
         }
     }
 
-    private static String toFix(String wayOut) {
-        return wayOut.isEmpty() ? "" : ". To fix: " + wayOut;
-    }
-
     /** Logs why a round did nothing, if that is new or was not logged for a while. */
     void blocked(String why, Instant now) {
         if (obstacle.isDue(why, now)) {
@@ -115,7 +111,7 @@ final class Narrator {
     void conditions(List<Condition> conditions) {
         conditions.stream()
                 .filter(condition -> !conditionsBefore.contains(condition))
-                .forEach(condition -> log.warn("{}{}", condition.message(), toFix(condition.wayOut())));
+                .forEach(condition -> log.warn("{}", condition));
         conditionsBefore.stream()
                 .filter(condition -> !conditions.contains(condition))
                 .forEach(condition -> log.info("resolved: {}", condition.message()));

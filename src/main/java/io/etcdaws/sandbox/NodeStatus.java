@@ -19,7 +19,7 @@ record NodeStatus(List<Round> history, @Nullable Decision decision, List<Conditi
     record Decision(
             String why, List<String> evidence, @Nullable String wayOut) {}
 
-    record Condition(String message, String wayOut) {}
+    record Condition(String kind, String message, String wayOut) {}
 
     /** Identified by its number, because the reported times may change. */
     record Round(
@@ -52,7 +52,9 @@ record NodeStatus(List<Round> history, @Nullable Decision decision, List<Conditi
 
     /** What needs attention. If the cluster is stuck, that includes what the last decision waits for. */
     Stream<Problem> problems(boolean stuck) {
-        Stream<Problem> found = conditions.stream().map(it -> new Problem(it.message(), it.wayOut()));
+        Stream<Problem> found = conditions.stream()
+                // The sandbox reports a frozen etcd itself, with its own command.
+                .filter(it -> !it.kind().equals("etcd-hangs")).map(it -> new Problem(it.message(), it.wayOut()));
         Stream<Problem> waiting = Stream.ofNullable(decision)
                 .map(it -> new Problem(it.why(), Objects.toString(it.wayOut(), "")))
                 .filter(problem -> stuck && !problem.fix().isEmpty());

@@ -92,7 +92,7 @@ public final class Sandbox {
         this.operator = new Operator(cloud, machines, network, reporter, greeting);
         this.client = new Client(system, machines::clientUrls);
         LongFunction<View> views = after -> view.view(reporter.journal().after(after));
-        this.page = new WebServer(system, views, cloud::desired, client, commands::type).serve(LOCALHOST);
+        this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {
             commands.listen(System.in);
         }

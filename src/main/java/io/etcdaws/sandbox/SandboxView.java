@@ -63,9 +63,7 @@ final class SandboxView {
             return List.of(ALL_LOST);
         }
         Stream<Problem> ofNodes = state.nodes().stream()
-                .flatMap(node -> node.status().problems(headline.severity() == Severity.BAD))
-                // There is no systemd here.
-                .filter(problem -> !problem.fix().contains("systemctl"));
+                .flatMap(node -> node.status().problems(headline.severity() == Severity.BAD));
         return Stream.concat(state.nodes().stream().flatMap(SandboxView::fault), ofNodes)
                 .distinct()
                 .toList();

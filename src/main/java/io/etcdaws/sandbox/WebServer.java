@@ -3,6 +3,9 @@ package io.etcdaws.sandbox;
 import static io.etcdaws.view.Responses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import com.google.gson.JsonArray;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import io.etcdaws.view.Responses;
@@ -34,7 +37,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 record WebServer(
         ActorSystem<?> system,
         LongFunction<View> views,
-        IntSupplier desired,
+        Supplier<SandboxState> state,
         Client client,
         Consumer<String> commands) {
     private static final long MOST_MILLIS = 5000;
@@ -107,11 +110,19 @@ record WebServer(
         JsonObject stories = new JsonObject();
         Stream.of(Story.values()).forEach(story -> stories.addProperty(story.toString(), story.title()));
         sandbox.add("stories", stories);
-        sandbox.addProperty("desired", desired.getAsInt());
+        sandbox.addProperty("desired", state.get().desired());
+        sandbox.add("isolated", idsOf(NodeState::isolated));
+        sandbox.add("frozen", idsOf(node -> node.etcdIs(Machine.EtcdState.HANGS)));
         sandbox.add("client", new Gson().toJsonTree(client.recent()));
         JsonObject view = views.apply(after).toJson();
         view.add("sandbox", sandbox);
         return Responses.json(200, view.toString());
+    }
+
+    private JsonArray idsOf(Predicate<NodeState> wanted) {
+        JsonArray ids = new JsonArray();
+        state.get().nodes().stream().filter(wanted).forEach(node -> ids.add(node.instance().id()));
+        return ids;
     }
 
     private static Optional<String> header(HttpRequest request, String name) {

@@ -133,7 +133,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     private void report(Backups backups) {
         backups.condition()
                 .filter(condition -> !Optional.of(condition).equals(loggedCondition))
-                .ifPresent(condition -> log.warn("{}; {}", condition.message(), condition.wayOut()));
+                .ifPresent(condition -> log.warn("{}", condition));
         loggedCondition = backups.condition();
         parts.backups().accept(backups);
     }

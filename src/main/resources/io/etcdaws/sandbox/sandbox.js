@@ -46,7 +46,7 @@ function build(stories) {
 }
 
 /** Each card gets its buttons once. */
-function drawButtons(card) {
+function drawButtons(card, { isolated, frozen }) {
   const element = document.querySelector(`.card[data-key="${card.id}"]`);
   if (!card.zone) return;
   if (!element.querySelector(".commands")) {
@@ -63,8 +63,8 @@ function drawButtons(card) {
     commands.append(row("", FIRST), more);
     element.append(commands);
   }
-  toggle(element, card, "cut", "Isolate", "heal", "Reconnect", card.health === "isolated");
-  toggle(element, card, "hang", "Freeze etcd", "resume", "Resume etcd", card.health === "does not answer");
+  toggle(element, card, "cut", "Isolate", "heal", "Reconnect", isolated.includes(card.id));
+  toggle(element, card, "hang", "Freeze etcd", "resume", "Resume etcd", frozen.includes(card.id));
 }
 
 function toggle(element, card, command, label, opposite, oppositeLabel, done) {
@@ -107,6 +107,6 @@ export function draw(view) {
   if (!$("stories")) build(view.sandbox.stories);
   $("group").children[1].dataset.command =
     `capacity ${Math.max(0, view.sandbox.desired - 1)}`;
-  view.cards.forEach(drawButtons);
+  view.cards.forEach((card) => drawButtons(card, view.sandbox));
   drawPlot(view.sandbox.client, view.events);
 }

@@ -85,7 +85,7 @@ class NodeViewTest {
         status.backups(new Backups(Optional.of("s3://backups"), Optional.empty(), Optional.empty()));
         String problem = Backups.NOT_CONFIGURED.condition().orElseThrow().message();
         assertEquals(
-                List.of(problem, "solved: " + problem),
+                List.of(problem, "resolved: " + problem),
                 view().events().stream().map(Event::text).toList());
     }
 
@@ -149,7 +149,7 @@ class NodeViewTest {
                         refused(healthy()).result(),
                         "one zone",
                         "i-0000000a is InService",
-                        "solved: one zone"),
+                        "resolved: one zone"),
                 events.stream().map(Event::text).toList());
         assertEquals(
                 new Problem("so it is", "start the others"), view().problems().get(0));
