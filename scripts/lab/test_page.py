@@ -26,7 +26,7 @@ class Sandbox:
 
     def close(self) -> None:
         self.browser.close()
-        self.process.terminate()
+        self.process.kill()  # The sandbox cleans up after that, too, and a hanging one cannot block the tests.
         self.process.wait()
 
     def text(self) -> str:

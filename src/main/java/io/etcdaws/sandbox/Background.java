@@ -23,11 +23,13 @@ final class Background {
     /** Completes at the end of the input. */
     static CompletionStage<Void> readLines(InputStream input, Consumer<String> each) {
         BufferedReader reader = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
-        return CompletableFuture.runAsync(() -> reader.lines().forEach(each), task -> {
-            Thread thread = new Thread(task, "reader");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.runAsync(() -> reader.lines().forEach(each), task -> newThread(task).start());
+    }
+
+    static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "background");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** The body of the response; empty if the request fails or takes too long. */

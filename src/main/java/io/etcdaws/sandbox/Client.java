@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox;
 
+import java.util.concurrent.Executors;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A client of etcd that writes all the time, to one node after another if it must. It measures how often it can. */
 final class Client {
-    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(40, TimeUnit.MILLISECONDS);
+    private static final long PAUSE_MILLIS = 40;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int SECONDS_KEPT = 180;
 
@@ -50,12 +51,10 @@ final class Client {
         this.urls = urls;
     }
 
-    /** Writes until the program exits. */
+    /** Writes until the program exits. It blocks, so it must stay out of the common pool, which may have only one thread. */
     void start() {
-        AFTER_A_PAUSE.execute(() -> {
-            note(write());
-            start();
-        });
+        var unused = Executors.newSingleThreadScheduledExecutor(Background::newThread)
+                .scheduleWithFixedDelay(() -> note(write()), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Stays with a node as long as it answers. */
