@@ -475,7 +475,7 @@ def defragment(lab: Lab, options: argparse.Namespace) -> list[Row]:
     def longest(action: Callable[[], Any]) -> float:
         with ExitStack() as stack:
             writers = [stack.enter_context(Writer(url)) for url in urls * 4]
-            time.sleep(1)
+            wait_until(lambda: all(len(writer.took) > 1 for writer in writers), "all clients write")
             action()
         return max(max(writer.took) for writer in writers)
 

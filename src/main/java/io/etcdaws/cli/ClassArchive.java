@@ -1,20 +1,19 @@
 package io.etcdaws.cli;
 
-import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
-import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
-import java.util.Collections;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -43,7 +42,8 @@ record ClassArchive(Path jar, Path file) {
     private static boolean isTrusted(Path path) {
         try {
             PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS);
-            return List.of("root", System.getProperty("user.name")).contains(found.owner().getName())
+            return List.of("root", System.getProperty("user.name"))
+                            .contains(found.owner().getName())
                     && Collections.disjoint(found.permissions(), Set.of(GROUP_WRITE, OTHERS_WRITE));
         } catch (IOException e) {
             return false;
@@ -80,8 +80,7 @@ record ClassArchive(Path jar, Path file) {
     }
 
     private void deleteOlderOnes() throws IOException {
-        try (DirectoryStream<Path> older =
-                Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa")) {
+        try (DirectoryStream<Path> older = Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa")) {
             for (Path each : older) {
                 Files.delete(each);
             }

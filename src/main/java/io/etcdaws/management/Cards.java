@@ -105,7 +105,9 @@ final class Cards {
         }
         Stream<Member> leader = members().filter(cluster.orElseThrow()::leads);
         long behind = leader.mapToLong(this::index).sum() - index(learner);
-        return index(learner) > 0 && behind > 0 ? Optional.of(String.format("%,d entries behind", behind)) : Optional.empty();
+        return index(learner) > 0 && behind > 0
+                ? Optional.of(String.format("%,d entries behind", behind))
+                : Optional.empty();
     }
 
     private long index(Member member) {

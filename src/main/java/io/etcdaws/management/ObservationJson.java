@@ -1,19 +1,19 @@
 package io.etcdaws.management;
 
-import java.util.List;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.ClusterId;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.Address;
+import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
+import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.reconcile.MembersJson;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 

@@ -1,11 +1,11 @@
 package io.etcdaws.membership;
 
-import java.util.Set;
-import java.util.Collection;
 import io.etcdaws.membership.PeerState.Serving;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

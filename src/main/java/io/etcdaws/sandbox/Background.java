@@ -23,7 +23,8 @@ final class Background {
     /** Completes at the end of the input. */
     static CompletionStage<Void> readLines(InputStream input, Consumer<String> each) {
         BufferedReader reader = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
-        return CompletableFuture.runAsync(() -> reader.lines().forEach(each), task -> newThread(task).start());
+        return CompletableFuture.runAsync(
+                () -> reader.lines().forEach(each), task -> newThread(task).start());
     }
 
     static Thread newThread(Runnable task) {

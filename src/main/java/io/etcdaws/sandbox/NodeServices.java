@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs periodic mode and etcd on one node, as their systemd units do. The sandbox and the integration tests use it. */
-public record NodeServices(Service periodic, Service etcd) {
+public record NodeServices(Supplier<Setup> setup, Service periodic, Service etcd) {
     /** The log of periodic mode and of the decisions before etcd starts. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
@@ -33,8 +33,11 @@ public record NodeServices(Service periodic, Service etcd) {
         }
 
         private ProcessBuilder decideAndStartEtcd() {
-            String decide = quoted(program) + " --once 2>>" + PROGRAM_LOG;
-            return shell(decide + " && set -a && . \"$ETCD_AWS_PEERS_FILE_PATH\" && exec " + quoted(etcd), ETCD_LOG);
+            return startEtcdAfter(quoted(program) + " --once 2>>" + PROGRAM_LOG);
+        }
+
+        private ProcessBuilder startEtcdAfter(String step) {
+            return shell(step + " && set -a && . \"$ETCD_AWS_PEERS_FILE_PATH\" && exec " + quoted(etcd), ETCD_LOG);
         }
 
         private ProcessBuilder shell(String script, String log) {
@@ -55,6 +58,7 @@ public record NodeServices(Service periodic, Service etcd) {
     /** A node that is switched off. Each start reads its setup again. */
     public static NodeServices of(Supplier<Setup> setup, Duration restartPause) {
         return new NodeServices(
+                setup,
                 new Service(() -> setup.get().periodicMode(), restartPause),
                 new Service(() -> setup.get().decideAndStartEtcd(), restartPause));
     }
@@ -62,6 +66,11 @@ public record NodeServices(Service periodic, Service etcd) {
     public void boot() {
         periodic.enable();
         etcd.enable();
+    }
+
+    /** Starts etcd once from the peers file as it is, without the decision before it. */
+    public void startEtcdUnchecked() {
+        etcd.start(setup.get().startEtcdAfter("true"));
     }
 
     /** Starts the services that are due. Must be called regularly. */

@@ -54,7 +54,8 @@ record NodeStatus(List<Round> history, @Nullable Decision decision, List<Conditi
     Stream<Problem> problems(boolean stuck) {
         Stream<Problem> found = conditions.stream()
                 // The sandbox reports a frozen etcd itself, with its own command.
-                .filter(it -> !it.kind().equals("etcd-hangs")).map(it -> new Problem(it.message(), it.wayOut()));
+                .filter(it -> !it.kind().equals("etcd-hangs"))
+                .map(it -> new Problem(it.message(), it.wayOut()));
         Stream<Problem> waiting = Stream.ofNullable(decision)
                 .map(it -> new Problem(it.why(), Objects.toString(it.wayOut(), "")))
                 .filter(problem -> stuck && !problem.fix().isEmpty());

@@ -62,8 +62,8 @@ final class SandboxView {
         if (headline.severity() == Severity.BAD && state.inService() == 0) {
             return List.of(ALL_LOST);
         }
-        Stream<Problem> ofNodes = state.nodes().stream()
-                .flatMap(node -> node.status().problems(headline.severity() == Severity.BAD));
+        Stream<Problem> ofNodes =
+                state.nodes().stream().flatMap(node -> node.status().problems(headline.severity() == Severity.BAD));
         return Stream.concat(state.nodes().stream().flatMap(SandboxView::fault), ofNodes)
                 .distinct()
                 .toList();

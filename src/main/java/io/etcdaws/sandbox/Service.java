@@ -35,10 +35,14 @@ public final class Service {
         if (runs()) {
             due = Instant.now().plus(restartPause);
         } else if (enabled && !Instant.now().isBefore(due)) {
-            process = Optional.of(ProcessTree.start(command.get()));
-            starts++;
-            due = Instant.now().plus(restartPause);
+            start(command.get());
         }
+    }
+
+    synchronized void start(ProcessBuilder builder) {
+        process = Optional.of(ProcessTree.start(builder));
+        starts++;
+        due = Instant.now().plus(restartPause);
     }
 
     synchronized boolean runs() {

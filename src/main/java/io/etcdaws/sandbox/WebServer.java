@@ -3,10 +3,8 @@ package io.etcdaws.sandbox;
 import static io.etcdaws.view.Responses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import com.google.gson.JsonArray;
 import com.google.gson.Gson;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.view.Responses;
 import io.etcdaws.view.View;
@@ -19,8 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
@@ -121,7 +120,9 @@ record WebServer(
 
     private JsonArray idsOf(Predicate<NodeState> wanted) {
         JsonArray ids = new JsonArray();
-        state.get().nodes().stream().filter(wanted).forEach(node -> ids.add(node.instance().id()));
+        state.get().nodes().stream()
+                .filter(wanted)
+                .forEach(node -> ids.add(node.instance().id()));
         return ids;
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.PeerState;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
@@ -12,6 +11,7 @@ import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.Rule;
 import java.nio.file.Path;
@@ -43,8 +43,12 @@ final class PlanReportTest {
 
     @Test
     void reportsTheClusterThatAPeerIsForming() {
-        JsonObject report = JsonParser.parseString(report("me").as(OutputFormat.JSON)).getAsJsonObject();
-        JsonObject peer = report.getAsJsonObject("observation").getAsJsonArray("peers").get(0).getAsJsonObject();
+        JsonObject report =
+                JsonParser.parseString(report("me").as(OutputFormat.JSON)).getAsJsonObject();
+        JsonObject peer = report.getAsJsonObject("observation")
+                .getAsJsonArray("peers")
+                .get(0)
+                .getAsJsonObject();
 
         assertEquals("c1", peer.get("cluster").getAsString());
         assertEquals(2, peer.getAsJsonArray("members").size());
@@ -58,8 +62,8 @@ final class PlanReportTest {
                 "token",
                 false);
         PeerState forming = new PeerState.Forming(Samples.CLUSTER, List.of(Samples.A, Samples.B));
-        Observation observation =
-                Samples.observation(Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
+        Observation observation = Samples.observation(
+                Samples.T0, Samples.SELF, Samples.group(), DataDirectory.EMPTY, Map.of(Samples.address(2), forming));
         Decision decision =
                 new Decision.WritePeersFile(content, new Reason(Rule.FORM_NEW_CLUSTER, "because", List.of()));
         return new PlanReport(

@@ -2,10 +2,10 @@ package io.etcdaws.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,7 +29,14 @@ class RelaunchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true", "chown nobody ., false", "chown nobody a.jsa, false", "chmod g+w ., false", "chmod o+w a.jsa, false", "mv a.jsa b; ln -s b a.jsa, false"})
+    @CsvSource({
+        "true, true",
+        "chown nobody ., false",
+        "chown nobody a.jsa, false",
+        "chmod g+w ., false",
+        "chmod o+w a.jsa, false",
+        "mv a.jsa b; ln -s b a.jsa, false"
+    })
     void usesNoArchiveThatAnotherUserCanChange(String change, boolean used, @TempDir Path directory) throws Exception {
         ProcessBuilder shell = new ProcessBuilder("sh", "-ec", "umask 022; touch a.jsa; " + change);
         boolean allowed = shell.directory(directory.toFile()).start().waitFor() == 0; // Only root may change an owner.

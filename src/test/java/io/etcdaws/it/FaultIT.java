@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 class FaultIT extends SharedGroupTest {
     private static final int SEED = number("SOAK_SEED", 1);
     private static final int FAULTS_IN_A_ROW = 5;
+    private static final Duration BRIEF_FAULT = Duration.ofSeconds(3);
+    private static final Duration LONG_FAULT = Duration.ofSeconds(9);
 
     private static int number(String variable, int otherwise) {
         String value = System.getenv(variable);
@@ -52,8 +54,8 @@ class FaultIT extends SharedGroupTest {
                 case FOR_GOOD ->
                     Awaitility.await("a change after " + fault)
                             .until(() -> transitions().size() > before);
-                case BRIEFLY -> Thread.sleep(3_000);
-                case LONG -> Thread.sleep(9_000);
+                case BRIEFLY -> Thread.sleep(BRIEF_FAULT.toMillis());
+                case LONG -> Thread.sleep(LONG_FAULT.toMillis());
             }
             faults.converge();
             List<Transition> changes =

@@ -6,7 +6,6 @@ import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.NodeServices;
-import io.etcdaws.sandbox.ProcessTree;
 import io.etcdaws.sandbox.aws.Cloud;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
 /** One instance of the group: its own loopback address, peers file, data directory, and etcd. */
 final class LabNode {
@@ -35,7 +33,6 @@ final class LabNode {
     private List<String> serviceArguments = List.of();
     private List<String> namespace = List.of();
     private List<String> etcdPrefix = List.of();
-    private @Nullable Process etcd;
     private int runs;
     private final NodeServices machine;
 
@@ -164,9 +161,7 @@ final class LabNode {
 
     /** Starts this node's etcd from the peers file, as its unit does after the start decision. */
     void startEtcd() {
-        List<String> withPeers = List.of("sh", "-aec", ". ./etcd-peers; exec \"$@\"", "sh");
-        etcd = Processes.start(directory, "etcd", Map.of(), concat(withPeers, etcdCommand()))
-                .process();
+        machine.startEtcdUnchecked();
     }
 
     /** Runs one-shot mode and then starts etcd, as its unit does. Returns the peers file like {@link #onceSucceeds}. */
@@ -228,9 +223,7 @@ final class LabNode {
 
     /** Kills etcd to simulate a lost machine. Its port then refuses connections. */
     void killEtcd() {
-        if (etcd != null) {
-            ProcessTree.kill(etcd);
-        }
+        machine.etcd().kill();
     }
 
     void wipeData() {
@@ -251,6 +244,5 @@ final class LabNode {
     void close() {
         machine.powerOff();
         Firewall.heal(this);
-        killEtcd();
     }
 }

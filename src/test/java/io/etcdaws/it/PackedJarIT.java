@@ -3,15 +3,12 @@ package io.etcdaws.it;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.time.Duration;
-import io.etcdaws.sandbox.ProcessTree;
-import io.etcdaws.it.Processes.Running;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
+import io.etcdaws.it.Processes.Running;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -20,11 +17,14 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the shipped jar, from which unreachable code has been removed. */
 class PackedJarIT extends WholeProgramTest {
@@ -66,7 +66,8 @@ class PackedJarIT extends WholeProgramTest {
 
         assertEquals(exitCode, run.await(LabNode.LIMIT).exitCode());
         // A process that has ended has no command, even before it is reaped.
-        await().atMost(Duration.ofSeconds(30)).until(() -> second.info().command().isEmpty());
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> second.info().command().isEmpty());
     }
 
     @Test

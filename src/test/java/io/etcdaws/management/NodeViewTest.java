@@ -118,11 +118,12 @@ class NodeViewTest {
                         "leader, healthy, GOOD, LEAVING",
                         "voter, healthy, GOOD, NONE",
                         "voter, does not answer, BAD, NONE",
-                        "learner, not started, etcd is not running, BUSY, LEAVING"),
+                        "learner, etcd is not running, BUSY, LEAVING"),
                 cards.stream()
                         .map(card -> card.role() + ", " + card.health() + ", " + card.severity() + ", " + card.move())
                         .toList());
         assertEquals("i-0000000a", cards.get(0).name());
+        assertEquals("not started", cards.get(3).facts().get("Progress"));
         assertEquals(
                 "{Address=10.0.0.1, etcd=3.5.16, Certificate=until 2027-01-31}",
                 "" + cards.get(0).facts());

@@ -17,7 +17,8 @@ class WebServerTest {
     private final List<String> commands = new ArrayList<>();
     private final View view = new SandboxView().view(List.of());
     private final Client client = new Client(KIT.system(), List::of);
-    private final WebServer server = new WebServer(KIT.system(), after -> view, () -> SandboxState.EMPTY, client, commands::add);
+    private final WebServer server =
+            new WebServer(KIT.system(), after -> view, () -> SandboxState.EMPTY, client, commands::add);
     private final URI page = URI.create(server.serve("127.0.0.1"));
     private final RawHttp http = new RawHttp(page);
 
