@@ -52,13 +52,14 @@ class DiskSpaceIT extends WholeProgramTest {
         live.verify();
     }
 
-    /** Writes the same key until etcd refuses it. */
+    /** Writes until etcd refuses, and then deletes the keys. Until then, a compaction cannot free their space. */
     private static void fill(LabNode node) {
         byte[] megabyte = new byte[1_000_000];
         int written = 0;
-        while (EtcdGateway.put(node, "large", megabyte, Duration.ofSeconds(10))) {
+        while (EtcdGateway.put(node, "large/" + written, megabyte, Duration.ofSeconds(10))) {
             written++;
             assertTrue(written < 2 * QUOTA / megabyte.length, "the database is never full");
         }
+        Awaitility.await("the deletion").until(() -> node.etcdctl("del", "--prefix", "large/").exitCode() == 0);
     }
 }
