@@ -14,14 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
 /** Checks that each actor handles every message of its protocol. The compiler cannot check a table of handlers. */
 class ProtocolsTest {
@@ -33,16 +30,15 @@ class ProtocolsTest {
                     .map(JavaClass::reflect)
                     .collect(Collectors.toList());
 
-    @TestFactory
-    Stream<DynamicTest> everyPermittedMessageHasAHandler() {
-        return ACTORS.stream()
-                .map(actor -> DynamicTest.dynamicTest(
-                        actor.getSimpleName(), () -> assertEquals(permitted(actor), handled(actor))));
-    }
-
     @Test
-    void allActorsAreFound() {
+    void everyPermittedMessageHasAHandler() throws IOException {
         assertTrue(ACTORS.size() >= 7, () -> "only " + ACTORS);
+        for (Class<?> actor : ACTORS) {
+            String source =
+                    Files.readString(Path.of("src/main/java", actor.getName().replace('.', '/') + ".java"));
+            Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
+            assertEquals(permitted(actor), handled.collect(Collectors.toSet()), actor.getSimpleName());
+        }
     }
 
     private static Set<String> permitted(Class<?> actor) {
@@ -55,16 +51,6 @@ class ProtocolsTest {
         for (Class<?> message : protocol.getPermittedSubclasses()) {
             assertFalse(message.isSealed(), "a protocol is flat");
             messages.add(message.getSimpleName());
-        }
-        return messages;
-    }
-
-    private static Set<String> handled(Class<?> actor) throws IOException {
-        Path source = Path.of("src/main/java", actor.getName().replace('.', '/') + ".java");
-        Matcher matcher = HANDLER.matcher(Files.readString(source));
-        Set<String> messages = new TreeSet<>();
-        while (matcher.find()) {
-            messages.add(matcher.group(1));
         }
         return messages;
     }
