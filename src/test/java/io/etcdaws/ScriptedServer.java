@@ -78,21 +78,17 @@ public final class ScriptedServer implements AutoCloseable {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final CountDownLatch hungUp = new CountDownLatch(1);
-    private volatile Function<Request, Answer> otherwise;
+    private volatile Answer otherwise = text(404, "404 page not found\n");
 
-    private ScriptedServer(ServerSocket socket, Function<Request, Answer> otherwise) {
+    private ScriptedServer(ServerSocket socket) {
         this.socket = socket;
-        this.otherwise = otherwise;
         daemon(this::acceptAll);
     }
 
     /** Starts a server that answers 404 until a path is scripted. */
     public static ScriptedServer start() {
-        return start(request -> text(404, "404 page not found\n"));
-    }
 
-    public static ScriptedServer start(Function<Request, Answer> behaviour) {
-        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1), behaviour);
+        return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1));
     }
 
     /** Listens at 127.0.0.x and requires a client certificate. */
@@ -100,7 +96,7 @@ public final class ScriptedServer implements AutoCloseable {
         ServerSocket socket = listen(context.getServerSocketFactory(), lastOctet);
         // Must be set before the first accept, which copies the socket's settings.
         ((SSLServerSocket) socket).setNeedClientAuth(true);
-        return new ScriptedServer(socket, request -> text(404, ""));
+        return new ScriptedServer(socket);
     }
 
     private static ServerSocket listen(ServerSocketFactory factory, int lastOctet) {
@@ -141,14 +137,11 @@ public final class ScriptedServer implements AutoCloseable {
     }
 
     public static Answer http(int status, String contentType, String body, String... headers) {
-        StringBuilder answer = new StringBuilder("HTTP/1.1 " + status + " Scripted\r\n");
-        answer.append("Content-Type: ").append(contentType).append("\r\n");
-        for (String header : headers) {
-            answer.append(header).append("\r\n");
-        }
-        int length = body.getBytes(UTF_8).length;
-        answer.append("Content-Length: ").append(length).append("\r\n\r\n");
-        return new Answer(answer.append(body).toString(), Then.STAYS_OPEN);
+        List<String> head =
+                new ArrayList<>(List.of("HTTP/1.1 " + status + " Scripted", "Content-Type: " + contentType));
+        head.addAll(List.of(headers));
+        head.add("Content-Length: " + body.getBytes(UTF_8).length);
+        return new Answer(String.join("\r\n", head) + "\r\n\r\n" + body, Then.STAYS_OPEN);
     }
 
     public static Answer raw(String bytes) {
@@ -167,7 +160,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Sets the answer to all other requests. */
     public ScriptedServer otherwise(Answer answer) {
-        otherwise = request -> answer;
+        otherwise = answer;
         return this;
     }
 
@@ -213,15 +206,15 @@ public final class ScriptedServer implements AutoCloseable {
     }
 
     private void acceptAll() {
-        while (!socket.isClosed()) {
-            try {
+        try {
+            while (true) {
                 Socket connection = socket.accept();
                 connections.add(connection);
                 int number = connections.size();
                 daemon(() -> serve(connection, number));
-            } catch (IOException e) {
-                return;
             }
+        } catch (IOException e) {
+            // The server was closed.
         }
     }
 
@@ -248,7 +241,7 @@ public final class ScriptedServer implements AutoCloseable {
     private Answer answer(Request request) {
         requests.add(request);
         String path = request.method() + " " + request.target().replaceFirst("\\?.*", "");
-        return script.getOrDefault(path, otherwise).apply(request);
+        return script.getOrDefault(path, any -> otherwise).apply(request);
     }
 
     private void awaitHangUp(InputStream in) {
