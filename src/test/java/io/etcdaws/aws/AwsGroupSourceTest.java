@@ -103,7 +103,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void findsAnEmptyGroupForAProxyWithOneCall() {
-        settings.proxyGroup = Optional.of("other");
+        settings.set("proxyGroup", Optional.of("other"));
         groupsAre(group("etcd", 2, ""), group("other", 3, ""));
         assertEquals(new Group("other", 3, List.of(), Optional.empty()), get(scan()));
         assertEquals("other", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
@@ -119,7 +119,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void takesTheConfiguredGroupOnlyIfItExistsAndHoldsThisInstance() {
-        settings.groupName = Optional.of("etcd");
+        settings.set("groupName", Optional.of("etcd"));
         assertEquals("etcd", get(scan()).name());
         selfIsIn("other", "InService");
         assertFails(scan(), Kind.NOT_IN_GROUP, "'etcd' but in 'other'");
@@ -220,21 +220,16 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"pending", "stopping", "stopped", "shutting-down", "terminated"})
-    void doesNotReuseWhatEc2SaidOfAnInstanceThatDidNotRun(String state) {
-        instancesAre(running(1), running(2).replace("running", state));
-        assertEquals(Optional.empty(), rescan(get(scan())));
-    }
-
-    @Test
-    void doesNotReuseWhatEc2SaidOfAnInstanceWithoutAnAddress() {
-        instancesAre(running(1), instance(2, "running", ""));
+    @CsvSource({"pending, true", "stopping, true", "stopped, true", "shutting-down, true", "terminated, true"})
+    @CsvSource({"running, false"})
+    void doesNotReuseWhatEc2SaidOfAnInstanceThatDidNotRunOrHadNoAddress(String state, boolean hasAddress) {
+        instancesAre(running(1), instance(2, state, hasAddress ? element("privateIpAddress", "10.0.0.2") : ""));
         assertEquals(Optional.empty(), rescan(get(scan())));
     }
 
     @Test
     void rescansForAProxyThatIsInNoGroup() {
-        settings.proxyGroup = Optional.of("etcd");
+        settings.set("proxyGroup", Optional.of("etcd"));
         groupsAre(group("etcd", 1, "", inService(2)));
         Group known = get(scan());
         assertEquals(Optional.of(known), rescan(known));
@@ -298,7 +293,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void namesTheEndpointThatTimedOut() {
-        settings.timeout = Duration.ofSeconds(1);
+        settings.set("callTimeout", Duration.ofSeconds(1));
         answer(SELF, ScriptedServer.HANG);
         String reason = "no answer from " + server.url() + " within 1000 ms";
         assertTrue(assertFails(scan(), Kind.UNREACHABLE, SELF, reason, "VPC endpoint")
@@ -308,7 +303,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     @Test
     void namesTheEndpointThatResetTheConnection() {
         answer(EC2, ScriptedServer.RESET);
-        assertFails(scan(), Kind.UNREACHABLE, "ec2:DescribeInstances", "no answer from " + server.url());
+        assertFails(scan(), Kind.UNREACHABLE, "ec2:DescribeInstances", "no answer from " + server.url() + ": ");
         assertEquals(1, calls(EC2).size());
         assertEquals(List.of("ec2:DescribeInstances unreachable"), outcomes.subList(2, outcomes.size()));
     }
@@ -336,8 +331,8 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     private void proxyByTag(String value) {
-        settings.proxyGroup = Optional.of(value);
-        settings.byTag = true;
+        settings.set("proxyGroup", Optional.of(value));
+        settings.set("byTag", true);
     }
 
     /** Everything that EC2 was asked for, as {@code filter=value}. */

@@ -1,7 +1,6 @@
 package io.etcdaws.aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
@@ -9,35 +8,22 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackoffTest {
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    private static LongSummaryStatistics waits(int failures, boolean throttled) {
+    @ParameterizedTest
+    @CsvSource({"1, false, 1, 100", "2, false, 1, 200", "3, false, 1, 400", "10, false, 1, 5000"})
+    @CsvSource({"1, true, 200, 400", Integer.MAX_VALUE + ", true, 2500, 5000"})
+    void waitsARandomTimeUpToALimitThatDoubles(int failures, boolean throttled, long shortest, long longest) {
+        Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
         RandomGenerator random = new SplittableRandom(7);
-        return LongStream.range(0, 20_000)
-                .map(i -> BACKOFF.after(failures, throttled, random).toMillis())
+        LongSummaryStatistics waits = LongStream.range(0, 100_000)
+                .map(i -> backoff.after(failures, throttled, random).toMillis())
                 .summaryStatistics();
-    }
-
-    @Test
-    void waitsARandomTimeUpToALimitThatDoubles() {
-        assertEquals(1, waits(1, false).getMin());
-        assertEquals(100, waits(1, false).getMax());
-        assertEquals(200, waits(2, false).getMax());
-        assertEquals(400, waits(3, false).getMax());
-    }
-
-    @Test
-    void neverWaitsLongerThanTheHighestLimit() {
-        assertTrue(waits(10, false).getMax() <= 5000);
-        assertTrue(waits(Integer.MAX_VALUE, true).getMax() <= 5000);
-    }
-
-    @Test
-    void waitsLongerWhenThrottled() {
-        assertEquals(200, waits(1, true).getMin());
-        assertEquals(400, waits(1, true).getMax());
+        assertEquals(shortest, waits.getMin());
+        assertEquals(longest, waits.getMax());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Calls;
 import io.etcdaws.Calls.Call;
 import io.etcdaws.OneThread;
+import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.LookUp;
@@ -32,6 +33,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,7 +42,7 @@ class GroupScannerTest {
     private static final Group GROUP = new Group("etcd", 3, List.of(), Optional.empty());
     private static final Group GROWN = new Group("etcd", 5, List.of(), Optional.empty());
     private static final GroupSource.Found FOUND = new GroupSource.Found(Map.of(), Map.of());
-    private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+    private static final Instant NOON = Samples.T0;
     private static final InstanceId ONE = new InstanceId("i-00000001");
     private static final InstanceId TWO = new InstanceId("i-00000002");
 
@@ -117,6 +119,7 @@ class GroupScannerTest {
 
         scan(Depth.LIGHT);
         succeeds(GROWN);
+        rescans.expectNone();
     }
 
     private void scanAtNoon() {
@@ -134,29 +137,26 @@ class GroupScannerTest {
         asker.expectMessage(new Scanned(GROUP, NOON));
     }
 
-    @Test
-    void asksOnceForAllWhoWaitForTheSameScan() {
-        scan(Depth.FULL);
-        Call<Node, Group> call = scans.next();
-        scan(Depth.FULL);
-        scans.expectNone();
-        call.answer().complete(GROUP);
-        asker.expectMessage(new Scanned(GROUP, NOON));
-        asker.expectMessage(new Scanned(GROUP, NOON));
-    }
-
-    @Test
-    void reusesARecentScan() {
+    @ParameterizedTest
+    @CsvSource({"FULL", "LIGHT"})
+    void letsARequestWaitForTheFullScanThatIsUnderWay(Depth depth) {
         scanAtNoon();
-        scanAt(4, Depth.FULL);
-        asker.expectMessage(new Scanned(GROUP, NOON));
+        scanAt(5, Depth.FULL);
+        scan(depth);
+        succeeds(GROWN);
+        asker.expectMessage(new Scanned(GROWN, now));
         scans.expectNone();
+        rescans.expectNone();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {5, -1})
-    void asksAgainWhenTheLastScanIsOldOrTheClockWasSetBack(int seconds) {
+    void reusesAScanUntilItIsOldOrTheClockWasSetBack(int seconds) {
         scanAtNoon();
+        scanAt(4, Depth.FULL);
+        asker.expectMessage(new Scanned(GROUP, NOON));
+        scans.expectNone();
+
         scanAt(seconds, Depth.FULL);
         scans.next();
     }
@@ -168,46 +168,30 @@ class GroupScannerTest {
         scans.next();
     }
 
-    @Test
-    void triesAgainAfterAWait() {
+    @ParameterizedTest
+    @CsvSource({"UNREACHABLE, 0, 1001", "THROTTLED, 1990, 4001"})
+    void triesAgainAfterAWaitThatIsLongerWhenThrottled(Kind kind, int tooEarlyMillis, int latestMillis) {
         scan(Depth.FULL);
-        scans.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
+        scans.next().answer().completeExceptionally(failure(kind));
+        time.timePasses(Duration.ofMillis(tooEarlyMillis));
         scans.expectNone();
-        time.timePasses(Duration.ofMillis(1001));
+        time.timePasses(Duration.ofMillis(latestMillis - tooEarlyMillis));
         succeeds(GROUP);
     }
 
     @Test
-    void waitsLongerWhenThrottled() {
-        scan(Depth.FULL);
-        scans.next().answer().completeExceptionally(failure(Kind.THROTTLED));
-        scans.expectNone();
-        time.timePasses(Duration.ofMillis(1990));
-        scans.expectNone();
-        time.timePasses(Duration.ofMillis(2011));
-        scans.next();
-    }
-
-    @Test
-    void failsAfterTheLastAttempt() {
-        AwsFailure failure = failure(Kind.UNREACHABLE);
-        scan(Depth.FULL);
-        for (int i = 0; i < 3; i++) {
-            scans.next().answer().completeExceptionally(failure);
-            if (i < 2) {
+    void failsAfterThreeAttemptsForEachRequest() {
+        for (int request = 0; request < 2; request++) {
+            scan(Depth.FULL);
+            for (int retry = 0; retry < 2; retry++) {
+                scans.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
                 scans.expectNone();
                 time.timePasses(Duration.ofMillis(2001));
             }
+            fails(failure(Kind.UNREACHABLE));
+            time.timePasses(Duration.ofMinutes(1));
+            scans.expectNone();
         }
-        asker.expectMessage(new ScanFailed(failure));
-        time.timePasses(Duration.ofMinutes(1));
-        scans.expectNone();
-    }
-
-    @Test
-    void countsAttemptsSeparatelyForEachRequest() {
-        failsAfterTheLastAttempt();
-        failsAfterTheLastAttempt();
     }
 
     @Test
@@ -238,19 +222,26 @@ class GroupScannerTest {
     }
 
     @Test
-    void buildsALightScanOnTheLastFullOne() {
+    void buildsLightScansOnTheLastFullOneHoweverOld() {
         scanAtNoon();
-        scanAt(5, Depth.LIGHT);
+        for (int seconds : List.of(5, 10, 10 * 24 * 60 * 60)) {
+            scanLightlyAt(seconds);
+        }
+    }
+
+    private void scanLightlyAt(int secondsAfterNoon) {
+        scanAt(secondsAfterNoon, Depth.LIGHT);
         Call<Group, Optional<Group>> call = rescans.next();
         assertEquals(GROUP, call.question());
         call.answer().complete(Optional.of(GROWN));
-        asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
+        asker.expectMessage(new Scanned(GROWN, now));
         scans.expectNone();
     }
 
     @Test
     void reusesAnyRecentScanForALightRequest() {
-        buildsALightScanOnTheLastFullOne();
+        scanAtNoon();
+        scanLightlyAt(5);
         scanAt(9, Depth.LIGHT);
         asker.expectMessage(new Scanned(GROWN, NOON.plusSeconds(5)));
         scan(Depth.FULL);
@@ -258,28 +249,6 @@ class GroupScannerTest {
         scanAt(13, Depth.LIGHT);
         asker.expectMessage(new Scanned(GROUP, NOON.plusSeconds(9)));
         rescans.expectNone();
-    }
-
-    @Test
-    void asksAgainWhenTheLastLightScanIsOld() {
-        buildsALightScanOnTheLastFullOne();
-        scanAt(10, Depth.LIGHT);
-        assertEquals(GROUP, rescans.next().question());
-    }
-
-    @Test
-    void scansInFullForALightRequestWhenThereWasNoScan() {
-        scan(Depth.LIGHT);
-        succeeds(GROUP);
-        rescans.expectNone();
-    }
-
-    @Test
-    void buildsALightScanOnAFullOneHoweverOld() {
-        scanAtNoon();
-        now = NOON.plus(Duration.ofDays(10));
-        scan(Depth.LIGHT);
-        assertEquals(GROUP, rescans.next().question());
     }
 
     @Test
@@ -310,10 +279,9 @@ class GroupScannerTest {
         now = NOON.plusSeconds(5);
         TestProbe<ScanReply> other = OneThread.KIT.createTestProbe();
         scan(Depth.LIGHT);
-        Call<Group, Optional<Group>> light = rescans.next();
         scanner.tell(new Scan(NODE, Depth.FULL, other.ref()));
         Call<Node, Group> full = scans.next();
-        light.answer().complete(Optional.of(GROUP));
+        rescans.next().answer().complete(Optional.of(GROUP));
         asker.expectMessage(new Scanned(GROUP, now));
         other.expectNoMessage(Duration.ZERO);
         full.answer().complete(GROWN);
@@ -324,26 +292,11 @@ class GroupScannerTest {
     void asksOnceWhenALightScanTurnsOutToBeAFullOneThatIsUnderWay() {
         scanAtNoon();
         scanAt(5, Depth.LIGHT);
-        Call<Group, Optional<Group>> light = rescans.next();
         scan(Depth.FULL);
-        Call<Node, Group> full = scans.next();
-        light.answer().complete(Optional.empty());
+        rescans.next().answer().complete(Optional.empty());
+        succeeds(GROWN);
+        asker.expectMessage(new Scanned(GROWN, now));
         scans.expectNone();
-        full.answer().complete(GROWN);
-        asker.expectMessage(new Scanned(GROWN, now));
-        asker.expectMessage(new Scanned(GROWN, now));
-    }
-
-    @Test
-    void letsALightRequestWaitForTheFullScanThatIsUnderWay() {
-        scanAtNoon();
-        scanAt(5, Depth.FULL);
-        Call<Node, Group> full = scans.next();
-        scan(Depth.LIGHT);
-        rescans.expectNone();
-        full.answer().complete(GROWN);
-        asker.expectMessage(new Scanned(GROWN, now));
-        asker.expectMessage(new Scanned(GROWN, now));
     }
 
     @Test

@@ -34,7 +34,6 @@ class ImdsClientTest extends HttpFixture {
     private static final String TARGET_STATE = "/latest/meta-data/autoscaling/target-lifecycle-state";
     private static final String SPOT_ACTION = "/latest/meta-data/spot/instance-action";
     private static final String REBALANCE = "/latest/meta-data/events/recommendations/rebalance";
-    private static final Answer REBALANCED = text("{\"noticeTime\": \"2026-10-27T08:22:00Z\"}");
     private static final String GOOD = """
             {"accountId": "1", "instanceId": "i-0598c7d356eba48d7", "privateIp": "10.1.2.3",
              "region": "eu-west-1", "availabilityZone": "eu-west-1b", "marketplaceProductCodes": null}
@@ -47,7 +46,7 @@ class ImdsClientTest extends HttpFixture {
     /** Issues numbered tokens, and accepts only the latest. */
     @BeforeEach
     void serveImdsV2() {
-        settings.metadataEndpoint = server.url();
+        settings.set("metadataEndpoint", server.url());
         server.on("PUT " + TOKEN, request -> text("se==cret" + token.incrementAndGet() + "\n"));
         serve(DOCUMENT, text(GOOD));
         List.of(IPV6, TARGET_STATE, SPOT_ACTION, REBALANCE).forEach(path -> serve(path, text(404, "<html>no</html>")));
@@ -83,7 +82,7 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:99999", "http://[fe80::1%25eth0]"})
     void failsIfTheEndpointIsNotAUrl(URI endpoint) {
-        settings.metadataEndpoint = endpoint;
+        settings.set("metadataEndpoint", endpoint);
         assertNodeFails(endpoint.toString());
         assertNoticeFails(endpoint.toString());
     }
@@ -91,13 +90,13 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @ValueSource(strings = {"", "/"})
     void readsTheIdentityWithAToken(String endOfEndpoint) {
-        settings.metadataEndpoint = URI.create(server.url() + endOfEndpoint);
+        settings.set("metadataEndpoint", URI.create(server.url() + endOfEndpoint));
         assertEquals(NODE, get(client().node()));
     }
 
     @Test
     void takesTheConfiguredRegionInPlaceOfTheInstancesOwn() {
-        settings.region = Optional.of("us-east-1");
+        settings.set("region", Optional.of("us-east-1"));
         serve(DOCUMENT, text(GOOD.replace("\"eu-west-1\"", "null")));
         assertEquals("us-east-1", get(client().node()).region());
     }
@@ -109,7 +108,7 @@ class ImdsClientTest extends HttpFixture {
         assertFalse(assertNodeFails("answered " + status, server.url() + TOKEN, advice)
                 .retryable());
 
-        settings.metadataV1Allowed = true;
+        settings.set("metadataV1Allowed", true);
         ImdsClient client = client();
         assertEquals(NODE, get(client.node()));
         assertEquals(NODE, get(client.node()));
@@ -133,14 +132,14 @@ class ImdsClientTest extends HttpFixture {
         assertTrue(assertNodeFails("503").retryable());
         server.on("PUT " + TOKEN, RESET);
         assertTrue(assertNodeFails(": no answer from " + server.url()).retryable());
-        settings.metadataEndpoint = ScriptedServer.nowhere();
+        settings.set("metadataEndpoint", ScriptedServer.nowhere());
         assertTrue(assertNodeFails("connection refused", "AWS_EC2_METADATA_SERVICE_ENDPOINT")
                 .retryable());
     }
 
     @Test
     void suggestsASecondHopAfterATimeout() {
-        settings.timeout = SHORT;
+        settings.set("metadataTimeout", SHORT);
         for (Answer answer : List.of(HANG, STALL)) {
             server.on("PUT " + TOKEN, answer);
             assertTrue(assertNodeFails("within 300 ms", TOKEN, "--http-put-response-hop-limit 2")
@@ -181,7 +180,7 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @CsvSource({"AUTO, null", "IPV6, \"10.1.2.3\""})
     void readsTheIpv6AddressIfThereIsNoOtherOrItIsWanted(IpFamily family, String privateIp) {
-        settings.ipFamily = family;
+        settings.set("ipFamily", family);
         serve(DOCUMENT, text(GOOD.replace("\"10.1.2.3\"", privateIp)));
         serve(IPV6, text("2001:db8::7"));
         assertEquals(Address.parse("2001:db8::7"), get(client().node()).address());
@@ -189,18 +188,14 @@ class ImdsClientTest extends HttpFixture {
 
     @Test
     void refusesAnAddressOfTheOtherFamily() {
-        settings.ipFamily = IpFamily.IPV6;
+        settings.set("ipFamily", IpFamily.IPV6);
         assertNodeFails("no IPv6 address");
         serve(IPV6, text("10.0.0.1"));
         assertNodeFails(IPV6, "10.0.0.1");
-        settings.ipFamily = IpFamily.IPV4;
+        settings.set("ipFamily", IpFamily.IPV4);
         serve(IPV6, text("2001:db8::7"));
         serve(DOCUMENT, text(GOOD.replace("10.1.2.3", "")));
         assertNodeFails("privateIp");
-    }
-
-    private static Answer spotAction(String action) {
-        return text("{\"action\": \"" + action + "\", \"time\": \"2026-10-27T08:24:00Z\"}");
     }
 
     @ParameterizedTest
@@ -211,30 +206,22 @@ class ImdsClientTest extends HttpFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Terminated", "Warmed:Terminated"})
-    void noticesATerminationByTheGroupBeforeAllElse(String state) {
-        serve(TARGET_STATE, text(state));
-        serve(SPOT_ACTION, spotAction("terminate"));
-        serve(REBALANCE, REBALANCED);
-        String text = "the auto scaling group is terminating this instance (target lifecycle state " + state + ")";
-        assertEquals(Optional.of(new Notice(Kind.TERMINATING, text)), notice());
-    }
-
-    @ParameterizedTest
-    @CsvSource({"terminate, INTERRUPTED", "stop, AT_RISK", "hibernate, AT_RISK", "something-new, AT_RISK"})
-    void noticesASpotInterruptionBeforeARecommendation(String action, Kind kind) {
-        serve(TARGET_STATE, text("InService"));
-        serve(SPOT_ACTION, spotAction(action));
-        serve(REBALANCE, REBALANCED);
-        String text = "EC2 will " + action + " this spot instance at 2026-10-27T08:24:00Z";
+    @CsvSource(delimiter = '|', textBlock = """
+            # target state    | spot action   | notice      | text
+            Terminated        | terminate     | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Terminated)
+            Warmed:Terminated | terminate     | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Warmed:Terminated)
+            InService         | terminate     | INTERRUPTED | EC2 will terminate this spot instance at 2026-10-27T08:24:00Z
+            InService         | stop          | AT_RISK     | EC2 will stop this spot instance at 2026-10-27T08:24:00Z
+            InService         | hibernate     | AT_RISK     | EC2 will hibernate this spot instance at 2026-10-27T08:24:00Z
+            InService         | something-new | AT_RISK     | EC2 will something-new this spot instance at 2026-10-27T08:24:00Z
+            ''                | ''            | AT_RISK     | EC2 recommends replacing this spot instance since 2026-10-27T08:22:00Z
+            """)
+    void reportsTheStrongestNotice(String state, String action, Kind kind, String text) {
+        String interruption = "{\"action\": \"" + action + "\", \"time\": \"2026-10-27T08:24:00Z\"}";
+        serve(TARGET_STATE, text(state.isEmpty() ? 404 : 200, state));
+        serve(SPOT_ACTION, text(action.isEmpty() ? 404 : 200, interruption));
+        serve(REBALANCE, text("{\"noticeTime\": \"2026-10-27T08:22:00Z\"}"));
         assertEquals(Optional.of(new Notice(kind, text)), notice());
-    }
-
-    @Test
-    void noticesARebalanceRecommendation() {
-        serve(REBALANCE, REBALANCED);
-        String text = "EC2 recommends replacing this spot instance since 2026-10-27T08:22:00Z";
-        assertEquals(Optional.of(new Notice(Kind.AT_RISK, text)), notice());
     }
 
     @ParameterizedTest

@@ -26,24 +26,16 @@ class MetadataReaderTest {
     }
 
     @Test
-    void readsWhichInstanceThisIsForEachRequest() {
+    void readsOnceForAllWhoAskMeanwhileAndAgainForLaterRequests() {
+        TestProbe<Reply> other = OneThread.KIT.createTestProbe();
         for (int i = 0; i < 2; i++) {
             reader.tell(new Read(asker.ref()));
+            reader.tell(new Read(other.ref()));
             calls.next().answer().complete(TestSettings.NODE);
+            calls.expectNone();
             asker.expectMessage(new Identified(TestSettings.NODE));
+            other.expectMessage(new Identified(TestSettings.NODE));
         }
-    }
-
-    @Test
-    void readsOnceForAllWhoAskMeanwhile() {
-        TestProbe<Reply> other = OneThread.KIT.createTestProbe();
-        reader.tell(new Read(asker.ref()));
-        var call = calls.next();
-        reader.tell(new Read(other.ref()));
-        calls.expectNone();
-        call.answer().complete(TestSettings.NODE);
-        asker.expectMessage(new Identified(TestSettings.NODE));
-        other.expectMessage(new Identified(TestSettings.NODE));
     }
 
     @Test

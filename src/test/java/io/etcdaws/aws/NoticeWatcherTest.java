@@ -85,20 +85,14 @@ class NoticeWatcherTest {
     }
 
     @Test
-    void reportsOnceThatReadingsFailAndContinues() {
-        fail("it is gone", REPORTED);
-        fail("it is gone", SILENT);
-        fail("it answers 503", REPORTED);
-    }
-
-    @Test
-    void reportsAgainAfterAFewMinutesThatReadingsFail() {
+    void reportsThatReadingsFailOncePerReasonAndAgainAfterAFewMinutes() {
         fail("it is gone", REPORTED);
         // The last of these fails after 297 seconds.
         for (int i = 0; i < 27; i++) {
             fail("it is gone", SILENT);
         }
         fail("it is gone", REPORTED);
+        fail("it answers 503", REPORTED);
     }
 
     @Test

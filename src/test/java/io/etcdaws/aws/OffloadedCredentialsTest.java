@@ -48,7 +48,7 @@ class OffloadedCredentialsTest extends HttpFixture {
     @Test
     void reportsWhatEachSourceSaid() {
         assertFindsNone(
-                settings.timeout,
+                TestSettings.TIMEOUT,
                 "found no AWS credentials: [SystemProperty",
                 "InstanceProfileCredentialsProvider(): ",
                 "Give the instance a role");
@@ -67,7 +67,7 @@ class OffloadedCredentialsTest extends HttpFixture {
             Instant end = Instant.now().plusSeconds(4).truncatedTo(SECONDS);
             return text(ROLE.replace("2099-01-01T00:00:00Z", end.toString()));
         });
-        OffloadedCredentials credentials = new OffloadedCredentials(KIT.system(), settings.timeout);
+        OffloadedCredentials credentials = new OffloadedCredentials(KIT.system(), TestSettings.TIMEOUT);
         assertEquals("ASIA1", get(credentials.resolveIdentity()).accessKeyId());
 
         server.on(ROLES + "etcd", text(ROLE.replace("ASIA1", "ASIA2")));

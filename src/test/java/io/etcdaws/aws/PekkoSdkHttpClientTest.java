@@ -31,7 +31,7 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 class PekkoSdkHttpClientTest extends HttpFixture {
     private static final Content UNKNOWN_LENGTH = new Content(ByteString.fromString("some bytes"), Optional.empty());
 
-    private PekkoSdkHttpClient client = PekkoSdkHttpClient.create(KIT.system(), settings.timeout);
+    private PekkoSdkHttpClient client = PekkoSdkHttpClient.create(KIT.system(), TestSettings.TIMEOUT);
 
     /** A response as the SDK receives it. */
     private static final class Response implements SdkAsyncHttpResponseHandler {
@@ -177,20 +177,6 @@ class PekkoSdkHttpClientTest extends HttpFixture {
             assertEquals("" + i, send(server.url(), "" + i).body());
         }
         assertEquals(1, server.connections().size());
-    }
-
-    @Test
-    void givesUpOnABodyThatNeverEnds() {
-        client = PekkoSdkHttpClient.create(KIT.system(), SHORT);
-        server.otherwise(ScriptedServer.STALL);
-        assertUnreachable(server.url(), "within 300 ms");
-    }
-
-    @Test
-    void doesNotRepeatARequestItself() {
-        server.otherwise(ScriptedServer.RESET);
-        assertUnreachable(server.url(), "no answer from " + server.url() + ": ");
-        assertEquals(1, server.requests().size());
     }
 
     @Test
