@@ -22,9 +22,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.etcd.Credentials.Expiry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -72,26 +74,19 @@ class CredentialFilesTest {
     }
 
     @Test
-    void anExpiredCertificateIsAWarningWithItsDate() throws Exception {
-        Credentials credentials = load(CA, EXPIRED_CERTIFICATE, CLIENT_KEY_PKCS8);
-        assertEquals(1, credentials.warnings().size());
-        String warning = credentials.warnings().get(0);
-        assertTrue(warning.contains("expired on 2021-01-01"), warning);
-        assertTrue(warning.contains("cert.pem"), warning);
-    }
-
-    @Test
-    void reportsUntilWhenEachCertificateIsValid() throws Exception {
+    void reportsWhenEachCertificateExpiresAndWarnsOfAnExpiredOne() throws Exception {
         Credentials credentials = load(CA + OTHER_CA, EXPIRED_CERTIFICATE, CLIENT_KEY_PKCS8);
+        String ca = folder.resolve("ca.pem").toString();
+        String client = folder.resolve("cert.pem").toString();
+        Instant end = Instant.parse("2021-01-01T00:00:00Z");
+
+        List<Expiry> expiries = credentials.expiries();
         assertEquals(
-                List.of("ca.pem", "ca.pem", "cert.pem"),
-                credentials.expiries().stream()
-                        .map(it -> Path.of(it.file()).getFileName().toString())
-                        .sorted()
-                        .toList());
-        assertTrue(credentials.expiries().stream()
-                .anyMatch(it -> it.file().endsWith("cert.pem")
-                        && it.notAfter().toString().startsWith("2021-01-01")));
+                List.of(ca, ca, client),
+                expiries.stream().map(Expiry::file).sorted().toList());
+        assertTrue(expiries.contains(new Expiry(client, end)), expiries.toString());
+        String warning = "the certificate of 'CN=expired client' in " + client + " expired on " + end;
+        assertEquals(List.of(warning), credentials.warnings());
         assertEquals(List.of(), Credentials.none().expiries());
     }
 
@@ -121,10 +116,17 @@ class CredentialFilesTest {
     }
 
     @Test
-    void readsTheFilesAgainAndKeepsTheContextWhileTheyAreTheSame() throws Exception {
+    void keepsTheContextWhileTheFilesAreTheSameAndReportsABrokenRotationUntilItIsRepaired() throws Exception {
         CredentialFiles files = files();
         Credentials first = files.load();
         assertSame(first, files.load());
+
+        Files.writeString(folder.resolve("cert.pem"), RSA_CERTIFICATE);
+        assertThrows(CredentialsException.class, files::load);
+        assertThrows(CredentialsException.class, files::load);
+        writeValidFiles();
+        assertSame(first, files.load());
+
         settings.useTls(folder, CA, RSA_CERTIFICATE, RSA_KEY_PKCS8);
         Credentials second = files.load();
         assertNotSame(first, second);
@@ -132,28 +134,19 @@ class CredentialFilesTest {
     }
 
     @Test
-    void aBrokenRotationIsReportedUntilItIsRepaired() throws Exception {
-        CredentialFiles files = files();
-        Credentials first = files.load();
-        Files.writeString(folder.resolve("cert.pem"), RSA_CERTIFICATE);
-        assertThrows(CredentialsException.class, files::load);
-        assertThrows(CredentialsException.class, files::load);
-        Files.writeString(folder.resolve("cert.pem"), CLIENT_CERTIFICATE);
-        assertSame(first, files.load());
-    }
-
-    @Test
     void noTlsContextIsMadeAndNoCertificateReadForPlainHttp() throws Exception {
-        settings.scheme = "http";
-        settings.ca = settings.certificate = settings.key = Optional.of(folder.resolve("missing"));
+        settings.set("clientScheme", "http");
+        Optional<Path> missing = Optional.of(folder.resolve("missing"));
+        settings.set("caFile", missing).set("certFile", missing).set("keyFile", missing);
         Credentials credentials = files().load();
         assertThrows(IllegalStateException.class, () -> credentials.engineFor("127.0.0.1", 2379));
     }
 
     @Test
     void readsAPasswordWithoutItsLineEndAndNeverPrintsIt() throws Exception {
-        settings.scheme = "http";
-        settings.password = Optional.of(Files.writeString(folder.resolve("password"), " pass wörd \n"));
+        settings.set("clientScheme", "http");
+        Path password = Files.writeString(folder.resolve("password"), " pass wörd \n");
+        settings.set("username", Optional.of("root")).set("passwordFile", Optional.of(password));
         Credentials.Login login = files().load().login().orElseThrow();
         assertEquals(new Credentials.Login("root", " pass wörd "), login);
         assertEquals("root", login.toString());

@@ -158,7 +158,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
     @Test
     void aHangingCallTimesOutAndItsConnectionIsClosed() throws InterruptedException {
         serving(clientPort, "3.5.16").on("POST /v3/cluster/member/remove", HANG);
-        settings.timeout = BRIEF;
+        settings.set("changeTimeout", BRIEF);
         EtcdException failure = assertFails(Kind.TIMED_OUT, newClient().change(endpoint, new Remove(MEMBER)));
         assertFalse(failure.kind().nothingDone());
         assertTrue(clientPort.sawHangUp());

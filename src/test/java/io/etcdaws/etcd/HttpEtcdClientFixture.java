@@ -50,7 +50,7 @@ abstract class HttpEtcdClientFixture {
     }
 
     PeerState probe() {
-        return await(client.probe(endpoint, settings.timeout));
+        return await(client.probe(endpoint, SettingsBuilder.TIMEOUT));
     }
 
     Serving assertServing() {

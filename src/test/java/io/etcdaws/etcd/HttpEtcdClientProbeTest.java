@@ -148,7 +148,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     }
 
     private PeerState recheck(Serving before) {
-        return await(client.recheck(endpoint, before, settings.timeout));
+        return await(client.recheck(endpoint, before, SettingsBuilder.TIMEOUT));
     }
 
     @ParameterizedTest
@@ -164,9 +164,10 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     }
 
     @Test
-    void readsAHealthyLeaderOf34() {
+    void readsAHealthyLeaderOf34WithUnsignedIdsAndAbsentFields() {
         serving(clientPort, "3.4.23");
         Serving seen = assertServing();
+
         assertEquals(ClusterId.parseHex(Transcripts.HEX_CLUSTER), seen.cluster());
         assertEquals(MemberId.parseHex(Transcripts.SELF_HEX), seen.self());
         assertTrue(seen.leads());
@@ -176,27 +177,16 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(2, seen.term());
         assertEquals(11, seen.index());
         assertEquals(Api.V3, seen.api());
-    }
 
-    @Test
-    void readsUnsignedIdsAndAbsentFieldsOfMembers() {
-        serving(clientPort, "3.4.23");
-        List<Member> members = assertServing().members();
-        Member unstarted = members.get(2);
+        Member started = seen.members().get(0);
+        assertEquals("n2", started.name());
+        assertTrue(started.voter());
+        assertEquals(List.of("http://127.0.0.3:2379"), started.clientUrls());
+        Member unstarted = seen.members().get(2);
         assertEquals("17076653386407511093", unstarted.id().toDecimal());
         assertTrue(unstarted.learner());
         assertFalse(unstarted.started());
         assertEquals("", unstarted.name());
-        assertEquals("n2", members.get(0).name());
-        assertTrue(members.get(0).voter());
-        assertEquals(List.of("http://127.0.0.3:2379"), members.get(0).clientUrls());
-    }
-
-    @Test
-    void readsThroughAQuorumFrom35On() {
-        serving(clientPort, "3.5.16");
-        assertTrue(assertServing().healthy());
-        assertTrue(clientPort.asked().contains("POST /v3/cluster/member/list {\"linearizable\":true}"));
     }
 
     @Test
@@ -281,11 +271,15 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(Api.V2, assertServing().api());
     }
 
-    /** etcd 3.5.16 returns this error permanently if its log shows that the cluster was upgraded from etcd 2. */
-    @Test
-    void explainsTheNotCapableError() {
-        serving(clientPort, "3.5.16").on(STATUS, error35(503, 14, "etcdserver: not capable"));
-        assertRejected(probe(), "not capable", "restart this one");
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # etcd 3.5.16 returns this error permanently if its log shows that the cluster was upgraded from etcd 2.
+            3.5.16, 503, 14, not capable,        restart this one
+            3.5.30, 400, 3,  user name is empty, ETCD_AWS_ETCD_PASSWORD_FILE
+            """)
+    void rejectsARefusedStatusWithAHint(String version, int status, int code, String error, String hint) {
+        serving(clientPort, version).on(STATUS, error35(status, code, "etcdserver: " + error));
+        assertRejected(probe(), error, hint);
     }
 
     @Test
@@ -333,8 +327,8 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     @Test
     void aPinnedApiIsTheOnlyOneTried() {
         servingV2(clientPort, "3.4.23");
-        settings.api = ApiChoice.V3;
-        assertRejected(await(newClient().probe(endpoint, settings.timeout)), "ETCD_AWS_ETCD_API=auto");
+        settings.set("api", ApiChoice.V3);
+        assertRejected(await(newClient().probe(endpoint, SettingsBuilder.TIMEOUT)), "ETCD_AWS_ETCD_API=auto");
     }
 
     @Test
@@ -343,12 +337,6 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertRejected(probe(), "clientAuth");
         servingV2(clientPort, "3.4.23");
         assertEquals(Api.V2, assertServing().api());
-    }
-
-    @Test
-    void anEtcdThatRequiresALogInIsRejectedWithAHint() {
-        serving(clientPort, "3.5.30").on(STATUS, error35(400, 3, "etcdserver: user name is empty"));
-        assertRejected(probe(), "ETCD_AWS_ETCD_PASSWORD_FILE");
     }
 
     @Test
@@ -386,12 +374,13 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     }
 
     @Test
-    void probesNeedThreeRequestsAndKeepTheirConnection() {
+    void probesFrom35OnReadThroughAQuorumWithThreeRequestsAndKeepTheirConnection() {
         serving(clientPort, "3.5.16");
         peerPort(peerPort, "3.5.0");
         for (int i = 0; i < 5; i++) {
-            assertServing();
+            assertTrue(assertServing().healthy());
         }
+        assertEquals(5, asked(LIST + " {\"linearizable\":true}").size());
         assertEquals(15, clientPort.requests().size());
         assertEquals(1, clientPort.connections().size());
     }

@@ -44,7 +44,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
                 PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().get(0);
         assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
         assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
-        settings.certificate = settings.key = Optional.empty();
+        settings.set("certFile", Optional.empty()).set("keyFile", Optional.empty());
         assertRejected(probe(url));
     }
 
@@ -61,7 +61,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
         try (ScriptedServer other = Transcripts.serving(ScriptedServer.tls(PemFixtures.serverContext(), 2), "3.5.16")) {
             url = "https://127.0.0.2:" + other.port();
             assertRejected(probe(url), "No subject alternative names matching IP address 127.0.0.2");
-            settings.insecure = true;
+            settings.set("insecureSkipVerify", true);
             assertInstanceOf(Serving.class, probe(url));
             trust(OTHER_CA);
             assertInstanceOf(Serving.class, probe(url));
@@ -82,6 +82,6 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     private PeerState probe(String at) throws Exception {
         credentials = new CredentialFiles(settings.build()).load();
         client.use(credentials);
-        return await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), settings.timeout));
+        return await(client.probe(new Endpoint(Address.parse("127.0.0.1"), at, at), SettingsBuilder.TIMEOUT));
     }
 }

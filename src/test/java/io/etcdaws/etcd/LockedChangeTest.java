@@ -193,8 +193,7 @@ class LockedChangeTest {
     @Test
     void withoutQuorumThereIsNoLockAndNoChange() {
         etcd.lockFailure = failure(Kind.UNDECIDED);
-        assertRefused(apply(REMOVE_3));
-        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
+        assertNotSent("REFUSED", apply(REMOVE_3));
     }
 
     @Test
@@ -213,10 +212,9 @@ class LockedChangeTest {
     @Test
     void isOvertakenByAChangeThatHappenedBeforeTheLock() {
         etcd.afterLock = () -> etcd.put(learner(9));
-        Overtaken outcome = assertInstanceOf(Overtaken.class, apply(REMOVE_3));
-        assertEquals(4, outcome.now().size());
-        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
-        assertTrue(etcd.log.contains("10.0.0.1 unlock"));
+        ChangeOutcome outcome = apply(REMOVE_3);
+        assertNotSent("OVERTAKEN", outcome);
+        assertEquals(new Overtaken(etcd.list()), outcome);
     }
 
     @Test
@@ -236,8 +234,7 @@ class LockedChangeTest {
     @Test
     void isDoneIfSomebodyElseDidIt() {
         etcd.afterLock = () -> etcd.members.remove(voter(3).id());
-        assertInstanceOf(Changed.class, apply(REMOVE_3));
-        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
+        assertNotSent("CHANGED", apply(REMOVE_3));
     }
 
     @ParameterizedTest
@@ -328,9 +325,7 @@ class LockedChangeTest {
     void aCancelledChangeIsNeverSent() {
         LockedChange change = change(REMOVE_3, etcd.view(), etcd.voters());
         etcd.afterLock = () -> assertTrue(change.abandon());
-        assertRefused(run(change));
-        assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
-        assertTrue(etcd.log.contains("10.0.0.1 unlock"));
+        assertNotSent("REFUSED", run(change));
     }
 
     @Test
@@ -343,18 +338,15 @@ class LockedChangeTest {
     @Test
     void nothingIsAddedIfAVoterFreezesBetweenTheDecisionAndTheChange() {
         etcd.afterLock = () -> etcd.frozen.add("10.0.0.3");
-        assertRefused(apply(ADD_4), "m3 stopped answering before the change");
+        assertNotSent("REFUSED", apply(ADD_4), "m3 stopped answering before the change");
         etcd.frozen.clear();
-        assertRefused(apply(ADD_VOTER), "m3 stopped answering before the change");
-        assertEquals(3, etcd.members.size());
-        assertEquals("10.0.0.1 unlock", etcd.log.get(etcd.log.size() - 1));
+        assertNotSent("REFUSED", apply(ADD_VOTER), "m3 stopped answering before the change");
     }
 
     @Test
     void nobodyIsRemovedAsDeadWhoAnswersAgainBeforeTheChange() {
         ClusterView before = seeing(new PeerState.NotServing());
-        assertRefused(run(change(REMOVE_3, before, etcd.voters())), "answers again");
-        assertEquals(3, etcd.members.size());
+        assertNotSent("REFUSED", run(change(REMOVE_3, before, etcd.voters())), "answers again");
     }
 
     @Test
@@ -391,23 +383,20 @@ class LockedChangeTest {
                 Samples.serving(FakeEtcd.CLUSTER, voter(1).id(), etcd.list(), Optional.empty(), false, false);
         for (PeerState state : List.of(without, new PeerState.NotServing())) {
             etcd.probe = Optional.of(state);
-            assertRefused(apply(ADD_4));
+            assertNotSent("REFUSED", apply(ADD_4));
         }
-        assertEquals(3, etcd.members.size());
     }
 
     @Test
     void theMembersOfAnotherClusterDoNotCountWhateverTheirIds() {
         etcd.probed = new ClusterId(8);
-        assertRefused(apply(ADD_4));
-        assertEquals(3, etcd.members.size());
+        assertNotSent("REFUSED", apply(ADD_4));
     }
 
     @Test
     void isOvertakenIfAnotherClusterWithTheSameMembersAnswersUnderTheLock() {
         etcd.afterLock = () -> etcd.listed = new ClusterId(8);
-        assertInstanceOf(ChangeOutcome.Overtaken.class, apply(REMOVE_3));
-        assertEquals(3, etcd.members.size());
+        assertNotSent("OVERTAKEN", apply(REMOVE_3));
     }
 
     @Test
@@ -428,15 +417,13 @@ class LockedChangeTest {
 
     @Test
     void aVoterWithoutAKnownEndpointCountsAsUnhealthy() {
-        assertRefused(run(change(ADD_4, etcd.view(), List.of(endpoint(1), endpoint(2)))));
-        assertEquals(3, etcd.members.size());
+        assertNotSent("REFUSED", run(change(ADD_4, etcd.view(), List.of(endpoint(1), endpoint(2)))));
     }
 
     @Test
     void noVoterIsAddedIfTheServingOnesWouldBeTooFew() {
-        assertRefused(applyWithoutThird(ADD_VOTER), "quorum");
-        assertRefused(applyWithoutThird(new Remove(voter(2))));
-        assertEquals(3, etcd.members.size());
+        assertNotSent("REFUSED", applyWithoutThird(ADD_VOTER), "quorum");
+        assertNotSent("REFUSED", applyWithoutThird(new Remove(voter(2))));
         assertInstanceOf(Changed.class, applyWithoutThird(ADD_4));
     }
 
@@ -465,9 +452,7 @@ class LockedChangeTest {
         etcd.time = process.equals("suspended")
                 ? new ElapsedTime(() -> 0, aMinuteAfter(afterReadings, TimeUnit.MILLISECONDS))
                 : new ElapsedTime(aMinuteAfter(afterReadings, TimeUnit.NANOSECONDS), () -> 0);
-        assertRefused(apply(REMOVE_3), reason);
-        assertEquals(3, etcd.members.size());
-        assertTrue(etcd.log.contains("10.0.0.1 unlock"), etcd.log.toString());
+        assertNotSent("REFUSED", apply(REMOVE_3), reason);
     }
 
     /** A clock that jumps ahead by a minute after this number of readings. */
@@ -506,6 +491,13 @@ class LockedChangeTest {
 
     private LockedChange change(MembershipChange change, ClusterView basis, List<Endpoint> via) {
         return new LockedChange(etcd.context(), change, basis, via);
+    }
+
+    /** Also asserts that no change was sent, and that no lock is left. */
+    private void assertNotSent(String expected, ChangeOutcome outcome, String... details) {
+        assertOutcome(expected, outcome, details);
+        etcd.log.forEach(call -> assertTrue(call.matches("\\S+ (list.*|lock|unlock)"), call));
+        assertEquals(Optional.empty(), etcd.lockHolder);
     }
 
     /** Asserts a temporary refusal with these reasons. */
