@@ -24,6 +24,7 @@ import io.etcdaws.membership.Policy.JoinAs;
 import io.etcdaws.membership.Policy.Role;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,6 +137,15 @@ public final class Samples {
             Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
         return new Observation(
                 at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), Continuity.none());
+    }
+
+    /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */
+    public static byte[] writeAheadLog(int number) {
+        byte[] log = HexFormat.of()
+                .parseHex("040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
+                        + "d9e1bef099bebae33100000e00000000000082080510e3b69ffc051a0408001000");
+        log[51] ^= (byte) number;
+        return log;
     }
 
     private static String name(int number) {

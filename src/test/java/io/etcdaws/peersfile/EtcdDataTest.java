@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.DataDirectory.Identity;
@@ -15,26 +16,35 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class EtcdDataTest {
-    /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7. */
-    private static final String LOG =
-            "040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
-                    + "d9e1bef099bebae33100000e00000000000082080510e3b69ffc051a0408001000";
-
     @TempDir
     Path directory;
 
-    @Test
-    void holdsDataWhenThereIsAMemberInIt() throws IOException {
-        Files.createDirectory(directory.resolve("member"));
+    @ParameterizedTest
+    @CsvSource({"plain, true", "plain, false", "linked, true"})
+    void holdsDataWhenThereIsAMemberInItOrALinkToADiskThatIsNotMounted(String name, boolean configured)
+            throws IOException {
+        Files.createDirectories(directory.resolve("plain/member"));
+        Path linked = Files.createDirectory(directory.resolve("linked"));
+        Files.createSymbolicLink(linked.resolve("member"), directory.resolve("not-mounted"));
+        DataDirectory found = found(directory.resolve(name), configured);
+        assertEquals(DataDirectory.Content.WITHOUT_LOG, found.content());
+    }
 
-        assertEquals(DataDirectory.Content.WITHOUT_LOG, found(directory, true).content());
-        assertEquals(DataDirectory.Content.WITHOUT_LOG, found(directory, false).content());
+    @ParameterizedTest
+    @ValueSource(strings = {"empty", "missing", "fresh-disk"})
+    void isEmptyOnlyIfTheOperatorNamedIt(String name) throws IOException {
+        Files.createDirectory(directory.resolve("empty"));
+        Files.createDirectories(directory.resolve("fresh-disk/lost+found"));
+        assertEquals(DataDirectory.EMPTY, found(directory.resolve(name), true));
+        assertEquals(DataDirectory.UNKNOWN, found(directory.resolve(name), false));
     }
 
     @Test
@@ -53,9 +63,7 @@ final class EtcdDataTest {
 
     @Test
     void readsWhoseDataItIsFromTheLogAndTheNote() throws IOException {
-        Path log = Files.createDirectories(directory.resolve("member/wal"))
-                .resolve("0000000000000000-0000000000000000.wal");
-        Files.write(log, HexFormat.of().parseHex(LOG));
+        writeLog(Samples.writeAheadLog(0));
         Identity identity = new Identity(MemberId.parseHex("69b38ac7138de88d"), ClusterId.parseHex("31c6e9f19e0fb0d9"));
 
         assertEquals(Optional.of(identity), found(directory, true).identity());
@@ -66,20 +74,16 @@ final class EtcdDataTest {
         assertEquals(Optional.of(instance), found(directory, true).writtenOn());
 
         // The note does not apply after another member's data replaces this data.
-        byte[] other = HexFormat.of().parseHex(LOG);
-        other[51] ^= 1;
-        Files.write(log, other);
+        writeLog(Samples.writeAheadLog(1));
         assertTrue(found(directory, true).identity().isPresent());
         assertEquals(Optional.empty(), found(directory, true).writtenOn());
     }
 
     @Test
     void aDamagedLogDoesNotSayWhoseItIs() throws IOException {
-        Path log = Files.createDirectories(directory.resolve("member/wal"))
-                .resolve("0000000000000000-0000000000000000.wal");
-        byte[] whole = HexFormat.of().parseHex(LOG);
+
         for (int length = 0; length < 48; length++) {
-            Files.write(log, Arrays.copyOf(whole, length));
+            writeLog(Arrays.copyOf(Samples.writeAheadLog(0), length));
             assertEquals(Optional.empty(), found(directory, true).identity(), length + " bytes");
         }
     }
@@ -108,51 +112,20 @@ final class EtcdDataTest {
         assertEquals(DataDirectory.EMPTY, found(directory, true));
     }
 
-    @Test
-    void holdsDataWhenTheMemberIsALinkToADiskThatIsNotMounted() throws IOException {
-        Files.createSymbolicLink(directory.resolve("member"), directory.resolve("not-mounted"));
+    @ParameterizedTest
+    @CsvSource({"parent, /parent/default may", "link, Is its disk mounted", "file, is not a directory"})
+    void isUnknownWithAWarningIfItIsNotTheDataDirectory(String name, String words) throws IOException {
+        Files.createDirectories(directory.resolve("parent/default/member/wal"));
+        Files.createSymbolicLink(directory.resolve("link"), directory.resolve("not-mounted"));
+        Files.createFile(directory.resolve("file"));
 
-        assertEquals(DataDirectory.Content.WITHOUT_LOG, found(directory, true).content());
+        EtcdData.Inspection inspection = new EtcdData(directory.resolve(name), true, Optional.empty()).inspect();
+        assertEquals(DataDirectory.UNKNOWN, inspection.directory());
+        assertTrue(inspection.warning().orElseThrow().contains(words), inspection.toString());
     }
 
     @Test
-    void isEmptyOnlyIfTheOperatorNamedIt() {
-        Path missing = directory.resolve("missing");
-
-        assertEquals(DataDirectory.EMPTY, found(directory, true));
-        assertEquals(DataDirectory.EMPTY, found(missing, true));
-        assertEquals(DataDirectory.UNKNOWN, found(directory, false));
-        assertEquals(DataDirectory.UNKNOWN, found(missing, false));
-    }
-
-    @Test
-    void isEmptyOnAFreshDisk() throws IOException {
-        Files.createDirectory(directory.resolve("lost+found"));
-
-        assertEquals(DataDirectory.EMPTY, found(directory, true));
-    }
-
-    @Test
-    void isUnknownIfADirectoryInItIsTheDataDirectory() throws IOException {
-        Files.createDirectories(directory.resolve("default/member/wal"));
-
-        assertUnknownWithWarning(directory, directory.resolve("default").toString());
-    }
-
-    @Test
-    void isUnknownIfItIsALinkToADiskThatIsNotMounted() throws IOException {
-        Path link = Files.createSymbolicLink(directory.resolve("etcd"), directory.resolve("not-mounted"));
-
-        assertUnknownWithWarning(link, "mounted");
-    }
-
-    @Test
-    void isUnknownIfItIsAFile() throws IOException {
-        assertUnknownWithWarning(Files.createFile(directory.resolve("file")), "is not a directory");
-    }
-
-    @Test
-    void isUnknownIfItMayNotBeRead() throws IOException, InterruptedException {
+    void isUnknownIfItMayNotBeRead() throws IOException {
         Path closed = Files.createDirectory(directory.resolve("closed"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
 
@@ -162,13 +135,12 @@ final class EtcdDataTest {
         assertEquals(Files.isReadable(closed) ? DataDirectory.EMPTY : DataDirectory.UNKNOWN, found);
     }
 
-    private static DataDirectory found(Path path, boolean configured) {
-        return new EtcdData(path, configured, Optional.empty()).inspect().directory();
+    private void writeLog(byte[] content) throws IOException {
+        Path logs = Files.createDirectories(directory.resolve("member/wal"));
+        Files.write(logs.resolve("0000000000000000-0000000000000000.wal"), content);
     }
 
-    private static void assertUnknownWithWarning(Path path, String words) {
-        EtcdData.Inspection inspection = new EtcdData(path, true, Optional.empty()).inspect();
-        assertEquals(DataDirectory.UNKNOWN, inspection.directory());
-        assertTrue(inspection.warning().orElseThrow().contains(words), inspection.toString());
+    private static DataDirectory found(Path path, boolean configured) {
+        return new EtcdData(path, configured, Optional.empty()).inspect().directory();
     }
 }

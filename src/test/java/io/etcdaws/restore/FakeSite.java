@@ -17,8 +17,6 @@ import io.etcdaws.snapshot.Snapshots;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +29,7 @@ import java.util.stream.Stream;
  * it.
  */
 final class FakeSite implements Site {
-    /** The cluster whose ids are in {@link #log}. */
+    /** The cluster whose ids are in {@code Samples.writeAheadLog(0)}. */
     static final String RESTORED = "31c6e9f19e0fb0d9";
 
     /** The process was killed. */
@@ -40,12 +38,15 @@ final class FakeSite implements Site {
     }
 
     private final Path data;
-    private final List<String> said = new ArrayList<>();
-    private String mark = "c1";
-    private int callsLeft = Integer.MAX_VALUE;
     private boolean complete = true;
     private Instant now = Instant.now();
     private Instant clock = Instant.EPOCH;
+    String said = "";
+    String mark = "c1";
+
+    /** The restore is interrupted once, at this call counted from now. */
+    int callsLeft = Integer.MAX_VALUE;
+
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayMark = true;
@@ -53,28 +54,6 @@ final class FakeSite implements Site {
 
     FakeSite(Path data) {
         this.data = data;
-    }
-
-    /** The start of a write-ahead log, with different ids for each number. */
-    static byte[] log(int number) {
-        byte[] log = HexFormat.of()
-                .parseHex("040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
-                        + "d9e1bef099bebae33100000e00000000000082080510e3b69ffc051a0408001000");
-        log[51] ^= (byte) number;
-        return log;
-    }
-
-    /** Interrupts the restore once, at this call counted from now. */
-    void killAt(int call) {
-        callsLeft = call;
-    }
-
-    String mark() {
-        return mark;
-    }
-
-    String said() {
-        return String.join("\n", said);
     }
 
     private void count() {
@@ -157,7 +136,7 @@ final class FakeSite implements Site {
     @Override
     public void say(String line) {
         count();
-        said.add(line);
+        said += line + "\n";
     }
 
     @Override

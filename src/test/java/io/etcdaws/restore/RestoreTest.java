@@ -55,13 +55,13 @@ class RestoreTest {
     void anOldMemberWhoseClusterHasLostItsQuorum() throws IOException {
         Path tool = Files.writeString(directory.resolve("etcdutl"), TOOL);
         Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
-        Files.write(directory.resolve("log"), FakeSite.log(0));
+        Files.write(directory.resolve("log"), Samples.writeAheadLog(0));
         snapshot = Files.writeString(directory.resolve("snapshot"), "a snapshot");
         data = Files.createTempDirectory(directory, "data");
         Files.createDirectories(data.resolve("member/snap"));
         Files.writeString(data.resolve("member/snap/db"), "old");
         Files.createDirectories(data.resolve("member/wal"));
-        Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), FakeSite.log(1));
+        Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
         site = new FakeSite(data);
     }
 
@@ -89,7 +89,7 @@ class RestoreTest {
         assertEquals("restored", inPlace());
         assertEquals("old", Files.readString(setAside().get(0).resolve("snap/db")));
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
-        assertTrue(site.mark().matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.mark());
+        assertTrue(site.mark.matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.mark);
         String command = Files.readString(directory.resolve("restored"));
         assertTrue(command.contains("--bump-revision=1000000000 --mark-compacted"), command);
         assertFalse(command.contains("--skip-hash-check"), command);
@@ -100,9 +100,9 @@ class RestoreTest {
         restore(snapshot.toString(), true);
 
         assertEquals("old", inPlace());
-        assertEquals("c1", site.mark());
-        assertTrue(site.said().contains("Nothing was changed"), site::said);
-        assertTrue(site.said().contains("the revision of the data on i-0000000b"), site::said);
+        assertEquals("c1", site.mark);
+        assertTrue(site.said.contains("Nothing was changed"), site.said);
+        assertTrue(site.said.contains("the revision of the data on i-0000000b"), site.said);
     }
 
     @Test
@@ -195,16 +195,16 @@ class RestoreTest {
             anOldMemberWhoseClusterHasLostItsQuorum();
             replace = false;
             int before = restored();
-            site.killAt(call);
+            site.callsLeft = call;
             try {
                 restore("latest", false);
                 killed = false;
             } catch (FakeSite.Killed e) {
-                replace = site.mark().startsWith(FakeSite.RESTORED);
+                replace = site.mark.startsWith(FakeSite.RESTORED);
                 restore("latest", false);
             }
             assertEquals("restored", inPlace(), "killed at call " + call);
-            assertTrue(site.mark().startsWith(FakeSite.RESTORED + " replaces "), site.mark());
+            assertTrue(site.mark.startsWith(FakeSite.RESTORED + " replaces "), site.mark);
             if (replace) {
                 assertEquals(1, restored() - before, "writes since then are kept");
             }
