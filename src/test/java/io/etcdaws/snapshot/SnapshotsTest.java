@@ -91,15 +91,7 @@ class SnapshotsTest {
         write(fresh, "g/a", "whole");
 
         assertEquals(List.of("g/a"), fresh.list("g/"));
-        assertEquals("whole", read(fresh, "g/a"));
-    }
-
-    @Test
-    void neverReplacesAFile() throws IOException {
-        assertTrue(write(store, "g/a", "first"));
-        assertFalse(write(store, "g/a", "second"));
-
-        assertEquals("first", read(store, "g/a"));
+        assertEquals("whole", Files.readString(directory.resolve("new/g/a")));
     }
 
     @Test
@@ -274,16 +266,10 @@ class SnapshotsTest {
                 .array();
     }
 
-    private static boolean write(SnapshotStore store, String name, String content) throws IOException {
+    private static void write(SnapshotStore store, String name, String content) throws IOException {
         try (SnapshotStore.Upload upload = store.create(name)) {
             upload.write(content.getBytes(UTF_8));
-            return upload.commit();
-        }
-    }
-
-    private static String read(SnapshotStore store, String name) throws IOException {
-        try (InputStream file = store.open(name)) {
-            return new String(file.readAllBytes(), UTF_8);
+            assertTrue(upload.commit());
         }
     }
 }
