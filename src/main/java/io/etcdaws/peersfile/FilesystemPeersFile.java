@@ -1,7 +1,7 @@
 package io.etcdaws.peersfile;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -123,10 +123,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     private static void replace(Path target, byte[] content) throws IOException {
         Path temporary = createTemporary(target);
         try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            ByteBuffer rest = ByteBuffer.wrap(content);
-            while (rest.hasRemaining()) {
-                channel.write(rest);
-            }
+            Channels.newOutputStream(channel).write(content);
             Files.setPosixFilePermissions(temporary, FILE_MODE);
             channel.force(true);
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
