@@ -75,13 +75,13 @@ final class MaintenanceRunner {
     private PlannedStep await(Function<Observation, MaintenanceStep> plan) throws CommandFailed, InterruptedException {
         PlannedStep planned = look(plan);
         while (planned.step() instanceof Wait wait) {
-            pause(cannot(wait));
+            pause(explain(wait));
             planned = look(plan);
         }
         return planned;
     }
 
-    private static String cannot(Wait wait) {
+    private static String explain(Wait wait) {
         return "cannot take a member out of service now: " + wait.reason();
     }
 
@@ -106,7 +106,7 @@ final class MaintenanceRunner {
                 done.add(defragment.member().id());
             }
             if (step instanceof Wait wait) {
-                pause(cannot(wait));
+                pause(explain(wait));
             } else {
                 waitingSince = System.nanoTime();
             }
@@ -145,9 +145,9 @@ final class MaintenanceRunner {
     /** Returns whether etcd was restarted. Meanwhile no other node restarts its own, or changes the members. */
     private boolean restartUnder(MembershipLock lock) throws CommandFailed, InterruptedException, IOException {
         PlannedStep planned = look(RollingRestart::next);
-        if (planned.step() instanceof TransferLeadership) {
-            session.results.println(planned.step());
-            defragmenter.take(planned.step(), planned.seen());
+        if (planned.step() instanceof TransferLeadership transfer) {
+            session.results.println(transfer);
+            defragmenter.take(transfer, planned.seen());
             planned = look(RollingRestart::next);
         }
         if (!(planned.step() instanceof RestartEtcd)) {

@@ -119,9 +119,8 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         busy = false;
         failed = false;
         log.debug("the last step was to {} (rule {})", step, Rule.DEFRAGMENT);
-        boolean waits = step instanceof Wait;
-        unfinished = !waits && !(step instanceof Nothing);
-        nextCheck = waits && noSpace(seen) ? Instant.MIN : nextCheck;
+        unfinished = step instanceof MaintenanceStep.Action;
+        nextCheck = step instanceof Wait && noSpace(seen) ? Instant.MIN : nextCheck;
         return this;
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.etcd;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.MaintenanceStep;
-import io.etcdaws.membership.MaintenanceStep.Nothing;
+import io.etcdaws.membership.MaintenanceStep.Action;
 import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
 import io.etcdaws.membership.MaintenanceStep.Wait;
 import io.etcdaws.membership.Member;
@@ -69,12 +69,12 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
      * also holds after the lock has expired.
      *
      * @param taking receives the step before it is taken
-     * @return the step; a {@link Wait} or {@link Nothing} if none was taken
+     * @return the step; not an {@link Action} if none was taken
      */
     public MaintenanceStep takeNext(
             Observation seen, Function<Observation, MaintenanceStep> plan, Consumer<MaintenanceStep> taking) {
         MaintenanceStep planned = plan.apply(seen);
-        if (isNone(planned)) {
+        if (!(planned instanceof Action)) {
             return planned;
         }
         try (MembershipLock lock = MembershipLock.unlessFull(
@@ -85,26 +85,22 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             }
             Observation now = lookAgain(seen);
             MaintenanceStep step = plan.apply(now);
-            if (isNone(step)) {
+            if (!(step instanceof Action action)) {
                 return step;
             }
             taking.accept(step); // This may block, for example if somebody has stopped the terminal.
             if (lock.mayExpireSoon()) {
                 return new Wait("the membership lock may expire before this step starts");
             }
-            if (!lock.isHeld() && isNone(plan.apply(lookAgain(seen)))) {
+            if (!lock.isHeld() && !(plan.apply(lookAgain(seen)) instanceof Action)) {
                 return new Wait("another member is out of service");
             }
-            take(step, now);
+            take(action, now);
             if (step instanceof TransferLeadership) {
                 EtcdException.await(CompletableFuture.runAsync(() -> {}, AFTER_TRANSFER));
             }
             return step;
         }
-    }
-
-    private static boolean isNone(MaintenanceStep step) {
-        return step instanceof Nothing || step instanceof Wait;
     }
 
     /** Asks only the members that served, because waiting for a silent address takes the whole timeout. */
@@ -117,7 +113,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
     }
 
     /** Blocks until the step has been taken. */
-    public void take(MaintenanceStep step, Observation seen) {
+    public void take(Action step, Observation seen) {
         step.take(new MaintenanceStep.Actions() {
             @Override
             public void transferLeadership(Member leader, Member to) {

@@ -11,8 +11,6 @@ import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.Policy.JoinAs;
-import io.etcdaws.membership.Removal.NotYet;
-import io.etcdaws.membership.Removal.Removable;
 import io.etcdaws.membership.Removal.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,31 +103,31 @@ final class Joining {
     }
 
     private Optional<Decision> removeDeadMember() {
-        List<NotYet> pending = new ArrayList<>();
+        List<String> until = new ArrayList<>();
+        boolean onlyTime = true;
         for (Member member : view.members()) {
             Verdict verdict = Removal.judge(member, view, observation, policy);
-            if (verdict instanceof Removable removable) {
-                String why = removable.why() + ", and this node cannot join while the member is listed";
-                return Optional.of(new ChangeMembership(
-                        new Remove(member, removable.mayBeCutOff()),
-                        view,
-                        Rule.REMOVE_DEAD_MEMBER.because(why, removable.evidence())));
-            }
-            if (verdict instanceof NotYet notYet) {
-                pending.add(notYet);
+            switch (verdict.kind()) {
+                case STAYS -> {}
+                case WAIT_FOR_TIME -> until.add(verdict.text());
+                case WAIT_FOR_VOTERS -> {
+                    until.add(verdict.text());
+                    onlyTime = false;
+                }
+                case REMOVE -> {
+                    String why = verdict.text() + ", and this node cannot join while the member is listed";
+                    Reason reason = Rule.REMOVE_DEAD_MEMBER.because(why, verdict.evidence());
+                    return Optional.of(new ChangeMembership(new Remove(member, verdict.mayBeCutOff()), view, reason));
+                }
             }
         }
-        if (pending.isEmpty()) {
+        if (until.isEmpty()) {
             return Optional.empty();
         }
-        List<String> until = pending.stream().map(NotYet::until).toList();
         String waitingFor = String.join("; ", until);
         Reason reason =
                 Rule.REMOVE_DEAD_MEMBER.because("dead members must be removed before this node can join", until);
-        return Optional.of(
-                pending.stream().allMatch(NotYet::timePasses)
-                        ? Wait.forTime(waitingFor, reason)
-                        : Wait.forOthers(waitingFor, reason));
+        return Optional.of(onlyTime ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
     }
 
     private Optional<Decision> waitForOtherJoins() {

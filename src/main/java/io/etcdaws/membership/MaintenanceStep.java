@@ -15,12 +15,12 @@ public sealed interface MaintenanceStep {
         void restartEtcd();
     }
 
-    void take(Actions actions);
+    /** A step that changes something. */
+    sealed interface Action extends MaintenanceStep {
+        void take(Actions actions);
+    }
 
     record Nothing() implements MaintenanceStep {
-        @Override
-        public void take(Actions actions) {}
-
         @Override
         public String toString() {
             return "do nothing";
@@ -30,16 +30,13 @@ public sealed interface MaintenanceStep {
     /** There is something to do, but not now. */
     record Wait(String reason) implements MaintenanceStep {
         @Override
-        public void take(Actions actions) {}
-
-        @Override
         public String toString() {
             return "wait, because " + reason;
         }
     }
 
     /** Another voter takes the leadership, so that the leader can be next. */
-    record TransferLeadership(Member leader, Member to) implements MaintenanceStep {
+    record TransferLeadership(Member leader, Member to) implements Action {
         @Override
         public void take(Actions actions) {
             actions.transferLeadership(leader, to);
@@ -52,7 +49,7 @@ public sealed interface MaintenanceStep {
     }
 
     /** The member makes its database file smaller, and does not answer meanwhile. */
-    record Defragment(Member member, Database database) implements MaintenanceStep {
+    record Defragment(Member member, Database database) implements Action {
         @Override
         public void take(Actions actions) {
             actions.defragment(member);
@@ -66,7 +63,7 @@ public sealed interface MaintenanceStep {
     }
 
     /** etcd accepts writes again. */
-    record EndAlarm() implements MaintenanceStep {
+    record EndAlarm() implements Action {
         @Override
         public void take(Actions actions) {
             actions.endAlarm();
@@ -78,7 +75,7 @@ public sealed interface MaintenanceStep {
         }
     }
 
-    record RestartEtcd(Member member) implements MaintenanceStep {
+    record RestartEtcd(Member member) implements Action {
         @Override
         public void take(Actions actions) {
             actions.restartEtcd();

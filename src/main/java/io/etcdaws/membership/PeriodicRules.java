@@ -8,8 +8,7 @@ import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import io.etcdaws.membership.Policy.Periodic;
-import io.etcdaws.membership.Removal.NotYet;
-import io.etcdaws.membership.Removal.Removable;
+import io.etcdaws.membership.Removal.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +63,7 @@ final class PeriodicRules {
                 .or(this::removeOutsideLearner)
                 .or(this::correctPeerUrl)
                 .or(this::waitForOthers)
-                .orElseGet(() -> converged(file));
+                .orElseGet(() -> keepMembers(file));
     }
 
     private Optional<Decision> markGroup() {
@@ -111,10 +110,11 @@ final class PeriodicRules {
 
     private Optional<Decision> removeDeadMember() {
         for (Member member : view.members()) {
-            if (Removal.judge(member, view, observation, policy) instanceof Removable removable) {
+            Verdict verdict = Removal.judge(member, view, observation, policy);
+            if (verdict.kind() == Verdict.Kind.REMOVE) {
                 return Optional.of(turn.take(
-                        new Remove(member, removable.mayBeCutOff()),
-                        Rule.REMOVE_DEAD_MEMBER.because(removable.why(), removable.evidence())));
+                        new Remove(member, verdict.mayBeCutOff()),
+                        Rule.REMOVE_DEAD_MEMBER.because(verdict.text(), verdict.evidence())));
             }
         }
         return Optional.empty();
@@ -191,16 +191,12 @@ final class PeriodicRules {
     private Optional<Decision> waitForOthers() {
         List<String> time = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        List<Member> ourLearners = learners.ours();
         for (Member member : view.members()) {
-            if (Removal.judge(member, view, observation, policy) instanceof NotYet notYet) {
-                (notYet.timePasses() ? time : others).add(notYet.until());
-            } else if (!member.started()) {
-                others.add(member + " to start");
-            } else if (member.voter() && !view.healthy(member)) {
-                others.add(member + " to become healthy");
-            } else if (ourLearners.contains(member)) {
-                others.add(member + " to become a voter");
+            Verdict verdict = Removal.judge(member, view, observation, policy);
+            switch (verdict.kind()) {
+                case WAIT_FOR_TIME -> time.add(verdict.text());
+                case WAIT_FOR_VOTERS -> others.add(verdict.text());
+                case STAYS, REMOVE -> nextStepOf(member).ifPresent(step -> others.add(member + " to " + step));
             }
         }
         observation.expectedWithout(view.members()).forEach(it -> others.add(Describe.instance(it) + " to join"));
@@ -212,7 +208,17 @@ final class PeriodicRules {
         return Optional.of(others.isEmpty() ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
     }
 
-    private Decision converged(InitialCluster file) {
+    private Optional<String> nextStepOf(Member member) {
+        if (!member.started()) {
+            return Optional.of("start");
+        }
+        if (member.voter() && !view.healthy(member)) {
+            return Optional.of("become healthy");
+        }
+        return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
+    }
+
+    private Decision keepMembers(InitialCluster file) {
         String why = view.voters().size() == 1
                 ? "the only voter is healthy and matches the group"
                 : "all " + view.voters().size() + " voters are healthy and match the group";

@@ -20,48 +20,52 @@ import java.util.Optional;
 final class Removal {
     private Removal() {}
 
-    sealed interface Verdict {}
-
-    /** The member is not known to be dead. */
-    record Stays() implements Verdict {}
-
     /**
-     * The member seems dead but may not be removed yet.
+     * Whether a member may be removed.
      *
-     * @param until what must happen first
-     * @param timePasses whether only time must pass
-     */
-    record NotYet(String until, boolean timePasses) implements Verdict {}
-
-    /**
-     * The member may be removed.
-     *
-     * @param why what happened to its instance
-     * @param evidence what was seen, one fact per line
+     * @param text what happened to its instance, or what must happen first
+     * @param evidence for a removal: what was seen, one fact per line
      * @param mayBeCutOff whether the instance may be in another account, and only this node cannot reach it
      */
-    record Removable(String why, List<String> evidence, boolean mayBeCutOff) implements Verdict {}
+    record Verdict(Kind kind, String text, List<String> evidence, boolean mayBeCutOff) {
+        enum Kind {
+            /** The member is not known to be dead. */
+            STAYS,
+            /** The member seems dead, but that is not confirmed yet. */
+            WAIT_FOR_TIME,
+            /** The member is dead, but too few of the other voters are healthy. */
+            WAIT_FOR_VOTERS,
+            REMOVE
+        }
+
+        private static final Verdict STAYS = new Verdict(Kind.STAYS, "");
+
+        private Verdict(Kind kind, String text) {
+            this(kind, text, List.of(), false);
+        }
+    }
 
     static Verdict judge(Member member, ClusterView view, Observation observation, Policy policy) {
         Sighting sighting = observation.sightings().get(member.id());
         if (sighting == null || foreign(member, sighting) || !dark(member, view)) {
-            return new Stays();
+            return Verdict.STAYS;
         }
         Optional<Duration> proof = timeToProve(sighting, policy);
         if (proof.isEmpty() || mayBeCutOff(member, view, sighting)) {
-            return new Stays();
+            return Verdict.STAYS;
         }
         boolean proven = sighting.lasting().compareTo(proof.get()) >= 0
                 && (sighting.state().terminal() || sighting.reads() >= 2);
         if (!proven) {
-            return new NotYet(
+            return new Verdict(
+                    Verdict.Kind.WAIT_FOR_TIME,
                     "confirmation that " + describeLoss(member, sighting) + " ("
-                            + Describe.duration(proof.get().minus(sighting.lasting())) + " left)",
-                    true);
+                            + Describe.duration(proof.get().minus(sighting.lasting())) + " left)");
         }
         return guardQuorum(member, view)
-                .<Verdict>map(forbidden -> new NotYet("more healthy voters: " + forbidden, false))
-                .orElseGet(() -> new Removable(
+                .map(forbidden -> new Verdict(Verdict.Kind.WAIT_FOR_VOTERS, "more healthy voters: " + forbidden))
+                .orElseGet(() -> new Verdict(
+                        Verdict.Kind.REMOVE,
                         describeLoss(member, sighting),
                         evidence(member, view, sighting),
                         sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));

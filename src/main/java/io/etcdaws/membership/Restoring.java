@@ -285,38 +285,39 @@ public final class Restoring {
                 && !observation.dataDirectory().holdsData();
     }
 
-    /** Whether the restored cluster may start. */
-    public sealed interface Start {}
-
     /**
-     * No old data can start in the group any more, according to AWS.
+     * Whether the restored cluster may start.
      *
-     * @param complete whether AWS has listed as many instances as the group should have
+     * @param instances those that prevent it
+     * @param before the group's mark without the restore, if the restore is cancelled
      */
-    public record MayStart(boolean complete) implements Start {
+    public record Start(Kind kind, List<String> instances, Optional<ClusterMark> before) {
         private static final int CONFIRMED = 10;
 
-        /** Whether that is certain after so many equal answers in a row, a second apart. One may lack instances. */
-        public boolean isCertain(int answers) {
-            return complete || answers >= CONFIRMED;
+        public enum Kind {
+            /** No old data can start in the group any more. */
+            ALLOWED,
+            /** The same, but AWS has listed fewer instances than the group should have. */
+            ALLOWED_IF_CONFIRMED,
+            /** Some instances may still start the old cluster. */
+            MUST_WAIT,
+            /** The old cluster serves after all, and the operator did not want to replace it. */
+            CANCELLED,
+            /** The group's mark does not name the restored cluster: not yet, or not any more. */
+            UNMARKED,
+            /** Another node restores, too, and marked the group later. */
+            OVERTAKEN
+        }
+
+        private Start(Kind kind, List<String> instances) {
+            this(kind, instances, Optional.empty());
+        }
+
+        /** Whether it may start after so many equal answers in a row, a second apart. One answer may lack instances. */
+        public boolean isAllowedAfter(int answers) {
+            return kind == Kind.ALLOWED || (kind == Kind.ALLOWED_IF_CONFIRMED && answers >= CONFIRMED);
         }
     }
-
-    /** Some instances may still start the old cluster; one line for each. */
-    public record MustWait(List<String> instances) implements Start {}
-
-    /**
-     * The old cluster serves after all, and the operator did not want to replace it.
-     *
-     * @param mark the group's mark without the restore
-     */
-    public record Cancelled(ClusterMark mark) implements Start {}
-
-    /** The group's mark does not name the restored cluster: not yet, or not any more. */
-    public record Unmarked() implements Start {}
-
-    /** Another node restores, too, and marked the group later. */
-    public record Overtaken(InstanceId by) implements Start {}
 
     /**
      * Decides whether the restored cluster may start: only if every other instance of the group has confirmed that it has no old data,
@@ -326,14 +327,14 @@ public final class Restoring {
         Optional<ClusterMark> mark = observation.mark();
         Optional<Restore> restore = mark.flatMap(ClusterMark::restore);
         if (restore.filter(it -> !observation.isSelf(it.on())).isPresent()) {
-            return new Overtaken(restore.get().on());
+            return new Start(Start.Kind.OVERTAKEN, List.of(restore.get().on().value()));
         }
         if (!isUnderWayHere(restored, observation)) {
-            return new Unmarked();
+            return new Start(Start.Kind.UNMARKED, List.of());
         }
         Optional<ClusterMark> before = cancelled(mark.get(), ClusterFinder.find(observation));
         if (before.isPresent() && !restore.get().replace()) {
-            return new Cancelled(before.get());
+            return new Start(Start.Kind.CANCELLED, List.of(), before);
         }
         List<String> open = observation
                 .otherInstances()
@@ -343,7 +344,10 @@ public final class Restoring {
                 .map(Describe::instance)
                 .toList();
         Group group = observation.group();
-        return open.isEmpty() ? new MayStart(group.expected().size() >= group.desiredCapacity()) : new MustWait(open);
+        Start.Kind allowed = group.expected().size() >= group.desiredCapacity()
+                ? Start.Kind.ALLOWED
+                : Start.Kind.ALLOWED_IF_CONFIRMED;
+        return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
     }
 
     /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the mark. */

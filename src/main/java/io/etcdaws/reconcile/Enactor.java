@@ -228,7 +228,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
 
     private Behavior<Command> apply(ChangeMembership change) {
         var replyTo = rounds.replyToAction(ChangeOutcome.class, outcome -> {
-            if (!(outcome instanceof ChangeOutcome.Locked || outcome instanceof ChangeOutcome.Overtaken)) {
+            if (wasTried(outcome)) {
                 Audit audit = new Audit(services.clock().toWallClock(run.now()), seen().self(), change, outcome);
                 AUDIT.info("audit {}", audit.toJson());
                 services.listener().changed(audit);
@@ -238,6 +238,13 @@ final class Enactor implements Visitor<Behavior<Command>> {
         List<Endpoint> via = healthyVoters(change.basis());
         changer.orElseThrow().tell(new MembershipChanger.Apply(change.change(), change.basis(), via, replyTo));
         return Behaviors.same();
+    }
+
+    private static boolean wasTried(ChangeOutcome outcome) {
+        return switch (outcome.kind()) {
+            case CHANGED, REFUSED, UNCERTAIN -> true;
+            case LOCKED, OVERTAKEN -> false;
+        };
     }
 
     @Override

@@ -11,11 +11,6 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Restoring;
-import io.etcdaws.membership.Restoring.Cancelled;
-import io.etcdaws.membership.Restoring.MayStart;
-import io.etcdaws.membership.Restoring.MustWait;
-import io.etcdaws.membership.Restoring.Overtaken;
-import io.etcdaws.membership.Restoring.Unmarked;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -264,29 +259,30 @@ public final class Restore {
         Observation seen = site.look();
         Restoring.Start start = Restoring.mayStart(restored, seen);
         int answers = 1;
-        while (!(start instanceof MayStart may && may.isCertain(answers))) {
-            if (start instanceof Overtaken overtaken) {
-                throw new CommandFailed(
-                        ExitCode.REFUSED,
-                        "another restore has begun on " + overtaken.by() + " and continues there; this one ends");
-            }
-            if (start instanceof Cancelled cancelled) {
-                if (!request.replace()) {
-                    site.writeMark(cancelled.mark(), seen);
-                    cancel(self);
+        while (!start.isAllowedAfter(answers)) {
+            String instances = String.join(", ", start.instances());
+            String open = switch (start.kind()) {
+                case ALLOWED, ALLOWED_IF_CONFIRMED -> "AWS to confirm that the group has no other instances";
+                case MUST_WAIT -> "these nodes to set their data aside: " + instances;
+                case OVERTAKEN ->
+                    throw new CommandFailed(
+                            ExitCode.REFUSED,
+                            "another restore has begun on " + instances + " and continues there; this one ends");
+                case CANCELLED -> {
+                    if (!request.replace()) {
+                        site.writeMark(start.before().orElseThrow(), seen);
+                    }
+                    cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
+                    yield told;
                 }
-                claim(restored); // an earlier run had no permission to replace it
-            }
-            if (start instanceof Unmarked && site.now().isAfter(marked.plus(TIME_TO_SEE_MARK))) {
-                if (!request.replace()) {
-                    cancel(self); // another node has done so
+                case UNMARKED -> {
+                    if (site.now().isAfter(marked.plus(TIME_TO_SEE_MARK))) {
+                        cancelOrClaimAgain(restored, self); // Another node has cancelled it.
+                        marked = site.now();
+                    }
+                    yield told;
                 }
-                claim(restored);
-                marked = site.now();
-            }
-            String open = start instanceof MustWait wait
-                    ? "these nodes to set their data aside: " + String.join(", ", wait.instances())
-                    : start instanceof MayStart ? "AWS to confirm that the group has no other instances" : told;
+            };
             if (!open.equals(told)) {
                 site.say("Waiting for " + open);
                 told = open;
@@ -302,7 +298,11 @@ public final class Restore {
         }
     }
 
-    private void cancel(Node self) throws CommandFailed, IOException {
+    private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
+        if (request.replace()) {
+            claim(restored);
+            return;
+        }
         data.putBack(self.id());
         data.cleanUp();
         throw new CommandFailed(

@@ -60,6 +60,7 @@ class DiskSpaceIT extends WholeProgramTest {
             written++;
             assertTrue(written < 2 * QUOTA / megabyte.length, "the database is never full");
         }
-        Awaitility.await("the deletion").until(() -> node.etcdctl("del", "--prefix", "large/").exitCode() == 0);
+        Awaitility.await("the deletion")
+                .until(() -> node.etcdctl("del", "--prefix", "large/").exitCode() == 0);
     }
 }

@@ -2,8 +2,6 @@ package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.Removal.NotYet;
-import io.etcdaws.membership.Removal.Removable;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,10 +16,12 @@ class RemovalTest {
     private static String verdict(Scene scene) {
         ClusterView view = scene.view();
         Removal.Verdict verdict = Removal.judge(view.members().get(2), view, scene.observation(), scene.policy());
-        if (verdict instanceof NotYet notYet) {
-            return notYet.timePasses() ? "wait for time" : "wait for others";
-        }
-        return verdict instanceof Removable ? "remove" : "stays";
+        return switch (verdict.kind()) {
+            case STAYS -> "stays";
+            case WAIT_FOR_TIME -> "wait for time";
+            case WAIT_FOR_VOTERS -> "wait for others";
+            case REMOVE -> "remove";
+        };
     }
 
     @ParameterizedTest

@@ -6,11 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.Restoring.Cancelled;
-import io.etcdaws.membership.Restoring.MayStart;
-import io.etcdaws.membership.Restoring.MustWait;
-import io.etcdaws.membership.Restoring.Overtaken;
-import io.etcdaws.membership.Restoring.Unmarked;
+import io.etcdaws.membership.Restoring.Start.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,22 +33,23 @@ class RestoringTest {
     @Test
     void startsWhenAllOthersHaveConfirmedThatTheyHoldNoOldData() {
         Scene scene = scene("b", "c").mark("restoring c2 on i-0000000a fenced i-0000000b i-0000000c replaces c1");
-        assertEquals(new MayStart(true), start(scene));
+        assertEquals(Kind.ALLOWED, start(scene).kind());
     }
 
     @Test
     void waitsForANodeThatHasFormedAnotherClusterSinceItConfirmed() {
         Scene scene = scene("b").peer("b", "holds-data");
-        assertInstanceOf(MustWait.class, start(scene.mark("restoring c2 on i-0000000a fenced i-0000000b replaces c1")));
+        scene.mark("restoring c2 on i-0000000a fenced i-0000000b replaces c1");
+        assertEquals(Kind.MUST_WAIT, start(scene).kind());
     }
 
     @Test
     void startsAloneIfThereIsNobodyElse() {
         Scene alone = scene().mark("restoring c2 on i-0000000a");
-        assertTrue(assertInstanceOf(MayStart.class, start(alone)).isCertain(1));
-        MayStart lacking = assertInstanceOf(MayStart.class, start(alone.desired(2)));
-        assertFalse(lacking.isCertain(1), "the answer of AWS may be incomplete");
-        assertTrue(lacking.isCertain(10), "the group cannot launch instances");
+        assertTrue(start(alone).isAllowedAfter(1));
+        Restoring.Start lacking = start(alone.desired(2));
+        assertFalse(lacking.isAllowedAfter(1), "the answer of AWS may be incomplete");
+        assertTrue(lacking.isAllowedAfter(10), "the group cannot launch instances");
     }
 
     @ParameterizedTest
@@ -68,26 +65,27 @@ class RestoringTest {
         Scene scene = scene("b " + state)
                 .mark("restoring c2 on i-0000000a replaces c1")
                 .peer("b", "not-serving");
-        MustWait wait = assertInstanceOf(MustWait.class, start(scene));
+        Restoring.Start wait = start(scene);
+        assertEquals(Kind.MUST_WAIT, wait.kind());
         assertTrue(wait.instances().get(0).startsWith("i-0000000b"), wait::toString);
     }
 
     @Test
     void doesNotWaitForATerminatedInstance() {
         Scene scene = scene("b Terminating terminated").mark("restoring c2 on i-0000000a replaces c1");
-        assertInstanceOf(MayStart.class, start(scene));
+        assertTrue(start(scene).isAllowedAfter(10));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"c1", "restoring c3 on i-0000000a fenced i-0000000b", "c2"})
     void doesNotStartWhileTheMarkSaysSomethingElse(String mark) {
-        assertInstanceOf(Unmarked.class, start(scene("b").mark(mark)));
+        assertEquals(Kind.UNMARKED, start(scene("b").mark(mark)).kind());
     }
 
     @Test
     void givesWayToARestoreThatMarkedTheGroupLater() {
         Scene scene = scene("b").mark("restoring c3 on i-0000000b fenced i-0000000a replaces c1");
-        assertEquals(new Overtaken(new InstanceId("i-0000000b")), start(scene));
+        assertEquals(new Restoring.Start(Kind.OVERTAKEN, List.of("i-0000000b"), Optional.empty()), start(scene));
     }
 
     @Test
@@ -96,8 +94,8 @@ class RestoringTest {
                 .members("a", "b", "c")
                 .peers("b leader, c serving")
                 .mark("restoring c2 on i-0000000a replaces c1");
-        assertEquals(
-                "c1", assertInstanceOf(Cancelled.class, start(scene)).mark().toString());
+        assertEquals(Kind.CANCELLED, start(scene).kind());
+        assertEquals("c1", start(scene).before().orElseThrow().toString());
     }
 
     // Whether a restore may begin.

@@ -7,11 +7,7 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Restoring;
-import io.etcdaws.membership.Restoring.Cancelled;
-import io.etcdaws.membership.Restoring.MayStart;
-import io.etcdaws.membership.Restoring.Overtaken;
 import io.etcdaws.membership.Restoring.Start;
-import io.etcdaws.membership.Restoring.Unmarked;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import io.etcdaws.simulation.Plan.Option;
@@ -170,20 +166,20 @@ final class RestoreCommand {
         Start start = Restoring.mayStart(cluster(), seen);
         answers = start.equals(answer) ? answers + 1 : 1;
         answer = start;
-        if (start instanceof MayStart may && may.isCertain(answers)) {
+        if (start.isAllowedAfter(answers)) {
             world.each(invariant -> invariant.restores(cluster(), replace, markedAt));
             machine.data = machine.prepared;
             machine.prepared = null;
             machine.placed = true;
             unlock();
             later(POLL, () -> observe(this::finish));
-        } else if (start instanceof Cancelled cancelled) {
-            write(cancelled.mark());
+        } else if (start.kind() == Start.Kind.CANCELLED) {
+            write(start.before().orElseThrow());
             machine.data = kept;
             abort("is cancelled, because the cluster serves");
-        } else if (start instanceof Overtaken || world.time.now() - startedAt > PATIENCE) {
+        } else if (start.kind() == Start.Kind.OVERTAKEN || world.time.now() - startedAt > PATIENCE) {
             abort("gives up: " + start);
-        } else if (start instanceof Unmarked && world.time.now() - markedAt > MARKED) {
+        } else if (start.kind() == Start.Kind.UNMARKED && world.time.now() - markedAt > MARKED) {
             if (replace) {
                 later(POLL, () -> observe(this::claim));
             } else {
