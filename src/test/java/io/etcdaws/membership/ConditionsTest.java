@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Condition.Kind;
-import io.etcdaws.membership.Policy.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -173,16 +172,16 @@ class ConditionsTest {
 
     @Test
     void aRefusedMarkIsReported() {
-        Scene scene = scene(A, B, C).markRefused();
+        Scene scene = scene(A, B, C).set("mark-refused", "true");
         has(Kind.MARK_REFUSED, "group etcd", "autoscaling:CreateOrUpdateTags", scene);
     }
 
     @Test
     void aProxyReportsClustersOnly() {
         Scene scene = scene("a leader", "b leader cluster c2")
-                .markRefused()
+                .set("mark-refused", "true")
                 .mark("c3")
-                .role(Role.PROXY);
+                .set("role", "proxy");
         assertEquals(
                 List.of(Kind.SEVERAL_CLUSTERS),
                 conditions(scene).stream().map(Condition::kind).toList());
@@ -197,7 +196,7 @@ class ConditionsTest {
                 .sighting("b", "- not-found outside 1h 9")
                 .sighting("c", "- not-found outside 1h 9")
                 .mark("c9")
-                .markRefused();
+                .set("mark-refused", "true");
         List<Condition> found = conditions(scene);
         assertEquals(
                 "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES MARK_DIFFERS MARK_REFUSED",

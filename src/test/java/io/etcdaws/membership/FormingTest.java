@@ -2,7 +2,6 @@ package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Decisions.assertDecides;
 
-import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,21 +10,21 @@ class FormingTest {
     /** The stable margin is 5 s. */
     @ParameterizedTest
     @CsvSource({
-        "PT5S, PT0S, 2, write new",
-        "PT5S, PT1H, 2, write new",
-        "PT4.999S, PT0S, 2, wait for time",
-        "PT3S, PT2S, 2, wait for time",
+        "5s, 0s, 2, write new",
+        "5s, 1h, 2, write new",
+        "4.999s, 0s, 2, wait for time",
+        "3s, 2s, 2, wait for time",
         // A single answer may be stale.
-        "PT0S, PT10S, 1, wait for time",
-        "PT10S, PT0S, 1, wait for time"
+        "0s, 10s, 1, wait for time",
+        "10s, 0s, 1, wait for time"
     })
     void aGroupIsStableFromTheFirstScanToTheLastAndNotUntilNow(
-            Duration spanned, Duration lastScanAgo, int scans, String kind) {
+            String spanned, String lastScanAgo, String scans, String kind) {
         Scene scene = Scene.of("a")
                 .nodes("a not-serving")
-                .stableFor(spanned)
-                .scans(scans)
-                .lastScan(lastScanAgo);
+                .set("stable-for", spanned)
+                .set("scans", scans)
+                .set("last-scan", lastScanAgo);
         assertDecides(kind, scene);
     }
 }

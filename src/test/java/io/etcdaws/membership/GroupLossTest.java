@@ -46,8 +46,8 @@ class GroupLossTest {
         return Scene.of("a")
                 .nodes("a leader")
                 .desired(3)
-                .lost("b not-found outside 3s 2")
-                .lost("c running outside 0s 1");
+                .set("lost", "b not-found outside 3s 2")
+                .set("lost", "c running outside 0s 1");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Decisions.assertDecides;
 
-import io.etcdaws.membership.Policy.JoinAs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,7 +26,7 @@ class JoiningTest {
                         "c voter " + others,
                         "d learner " + learner + ", " + instance,
                         "e not-serving")
-                .joinAs(JoinAs.LEARNER);
+                .set("join-as", "learner");
         assertDecides(once, scene);
         assertDecides(periodic, scene.periodic());
     }

@@ -64,19 +64,19 @@ class LearnersTest {
     @ParameterizedTest
     @CsvSource({"4m, waits", "5m, stuck", "1h, stuck"})
     void aLearnerIsStuckAfterItsTimeWithoutProgress(String idle, String verdict) {
-        assertEquals(verdict, verdict(scene.peer("c", "serving index 100").learnerIdle("c", idle)));
+        assertEquals(verdict, verdict(scene.peer("c", "serving index 100").set("learners-idle", "c " + idle)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"forming cluster c1", "holds-data"})
     void aLearnerMayReceiveALargeSnapshotForLong(String seen) {
-        assertEquals("waits", verdict(scene.peer("c", seen).learnerIdle("c", "49m")));
-        assertEquals("stuck", verdict(scene.learnerIdle("c", "50m")));
+        assertEquals("waits", verdict(scene.peer("c", seen).set("learners-idle", "c 49m")));
+        assertEquals("stuck", verdict(scene.set("learners-idle", "c 50m")));
     }
 
     @Test
     void aLearnerThatHasCaughtUpIsNeverStuck() {
-        assertEquals("ready", verdict(scene.learnerIdle("c", "1h")));
+        assertEquals("ready", verdict(scene.set("learners-idle", "c 1h")));
     }
 
     @ParameterizedTest
@@ -90,7 +90,7 @@ class LearnersTest {
         scene.members("a", "b", "3 " + name + " 10.0.0.3 learner")
                 .peer("c", "not-serving")
                 .sighting("c", sighting)
-                .learnerIdle("c", "1h");
+                .set("learners-idle", "c 1h");
         assertEquals(verdict, verdict(scene));
     }
 
@@ -98,7 +98,7 @@ class LearnersTest {
     void aLearnerWithAStrangeNameWhoseInstanceNobodyLookedUpIsLeftAlone() {
         scene.members("a", "b", "3 etcd3 10.9.9.9 learner")
                 .peers("c not-serving, 10.9.9.9 not-serving")
-                .learnerIdle("c", "1h");
+                .set("learners-idle", "c 1h");
         assertEquals("waits", verdict(scene));
     }
 }

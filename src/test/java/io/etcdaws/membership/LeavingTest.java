@@ -73,10 +73,10 @@ class LeavingTest {
 
     @Test
     void aNodeAtRiskTransfersTheLeadershipOnceAndOneThatEndsWheneverItLeads() {
-        assertDecides("converged", scene(Kind.AT_RISK).transferred());
+        assertDecides("converged", scene(Kind.AT_RISK).set("transferred", "true"));
         assertDecides(
                 "transfer leadership to b",
-                scene(Kind.TERMINATING).peer("c", "silent").transferred());
+                scene(Kind.TERMINATING).peer("c", "silent").set("transferred", "true"));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +73,7 @@ final class Lines {
         return new Instance(
                 new InstanceId(words.get(0)),
                 Optional.of(new LifecycleState(words.get(2))),
-                instanceState(words.get(3)),
+                choice(InstanceState.class, words.get(3)),
                 words.get(1).equals("-") ? Optional.empty() : Optional.of(Address.parse(words.get(1))),
                 more.stream()
                         .filter(word -> !word.startsWith(ZONE))
@@ -123,9 +124,9 @@ final class Lines {
         flags(words.subList(2, 3), Set.of("in-group", "outside"));
         return new Sighting(
                 words.get(0).equals("-") ? Optional.empty() : Optional.of(instanceId(words.get(0))),
-                instanceState(words.get(1)),
+                choice(InstanceState.class, words.get(1)),
                 words.get(2).equals("in-group"),
-                Scene.NOW.minus(duration(words.get(3))),
+                ago(words.get(3)),
                 Scene.NOW,
                 Integer.parseInt(words.get(4)));
     }
@@ -164,7 +165,7 @@ final class Lines {
             case "update" -> new Update(member, peerUrl(words.get(2)));
             default -> throw new IllegalArgumentException("'" + words.get(0) + "' is none of promote, remove, update");
         };
-        return new Overdue(change, Scene.NOW.minus(duration(words.get(words.size() - 1))));
+        return new Overdue(change, ago(words.get(words.size() - 1)));
     }
 
     /** {@code 10s}, {@code 5m} or {@code 1h}. */
@@ -172,8 +173,13 @@ final class Lines {
         return Duration.parse("PT" + text.toUpperCase(Locale.ROOT));
     }
 
-    private static InstanceState instanceState(String text) {
-        return InstanceState.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
+    static Instant ago(String duration) {
+        return Scene.NOW.minus(duration(duration));
+    }
+
+    /** The constant that a word such as {@code not-found} names. */
+    static <E extends Enum<E>> E choice(Class<E> type, String word) {
+        return Enum.valueOf(type, word.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
     static Set<String> flags(List<String> words, Set<String> known) {

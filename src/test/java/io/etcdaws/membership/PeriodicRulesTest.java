@@ -35,7 +35,7 @@ class PeriodicRulesTest {
     void removesDeadMembersThenPromotesThenRemovesStuckLearners(String learner, String fifth, String decided) {
         Scene scene = scene("a leader index 9000", "b voter", "c voter", "d learner " + learner)
                 .nodes("e voter " + fifth + ", terminated outside 0s 1");
-        decides(decided, scene.learnerIdle("d", "1h"));
+        decides(decided, scene.set("learners-idle", "d 1h"));
     }
 
     /** Member 3 is listed at an address that its instance no longer has. */
@@ -76,7 +76,7 @@ class PeriodicRulesTest {
     @Test
     void doesNotRewriteTheMarkOfTheSameClusterWhenForced() {
         Scene scene = scene("a leader", "b voter", "c voter");
-        decides("no-change-needed: converged", scene.givenUp("c1"));
+        decides("no-change-needed: converged", scene.set("force-new-cluster", "c1"));
     }
 
     @ParameterizedTest
@@ -90,7 +90,9 @@ class PeriodicRulesTest {
     @Test
     void aStuckLearnerIsNotRemovedByItsOwnNode() {
         Scene scene = Scene.running("c", "a leader index 9000", "b voter", "c learner index 10");
-        decides("wait-for-others: wait for others", scene.learnerIdle("c", "1h").overdue("remove c for 1h"));
+        decides(
+                "wait-for-others: wait for others",
+                scene.set("learners-idle", "c 1h").set("overdue", "remove c for 1h"));
     }
 
     @Test

@@ -35,7 +35,7 @@ class RestartTest {
 
     @Test
     void ownDataStartsDespiteAForgottenForceFlagIfTheMarkStillNamesItsCluster() {
-        Scene scene = Scene.of("a").nodes("a not-serving").givenUp("c1");
+        Scene scene = Scene.of("a").nodes("a not-serving").set("force-new-cluster", "c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
         Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.decideWithoutPeers(

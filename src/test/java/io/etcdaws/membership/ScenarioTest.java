@@ -47,7 +47,7 @@ class ScenarioTest {
 
     @Test
     void aMistakeInAScenarioIsNamedWithItsFileAndKey() throws IOException {
-        assertMistake("member = []", "broken.conf: member: no such key");
+        assertMistake("member = [a]", "broken.conf: member: no such key");
         assertMistake("members = [\"1 i-0000000a\"]", "broken.conf: members: '1 i-0000000a' should be: <id>");
         assertMistake("data = full", "broken.conf: data: is none of holds-data, empty, unknown, member");
         assertMistake("sightings { 3 = \"- running inside 1m 2\" }", "broken.conf: sightings: 'inside' is none of");

@@ -40,7 +40,7 @@ final class Scene {
     private Optional<Integer> desired = Optional.empty();
     private Optional<String> mark = Optional.empty();
     private Duration stableFor = Duration.ofMinutes(1);
-    private Duration lastScanAgo = Duration.ZERO;
+    private Instant scannedAt = NOW;
     private int scans = 6;
     private Optional<DataDirectory> data = Optional.empty();
     private boolean started = false;
@@ -75,6 +75,55 @@ final class Scene {
     /** The same in periodic mode, after it has settled and the group was marked. */
     static Scene running(String self, String... nodes) {
         return of(self).settled().mark("c1").nodes(nodes);
+    }
+
+    /** Sets a key of {@code scenarios/README.md}. Lists and maps are set entry by entry, maps as {@code name value}. */
+    Scene set(String key, String value) {
+        String name = value.split(" ", 2)[0];
+        String rest = value.substring(name.length()).trim();
+        switch (key) {
+            case "nodes" -> nodes(value);
+            case "data" -> data(value);
+            case "peers-file" ->
+                peersFile = Boolean.parseBoolean(value) ? PeersFileState.CURRENT : PeersFileState.MISSING;
+            case "mode" -> mode(value);
+            case "role" -> role = Lines.choice(Role.class, value);
+            case "join-as" -> joinAs = Lines.choice(JoinAs.class, value);
+            case "force-new-cluster" -> givenUp = Optional.of(value);
+            case "notice" -> notice(Lines.choice(Notice.Kind.class, value));
+            case "noticed-for" -> noticedAt = Lines.ago(value);
+            case "transferred" -> transferred = Boolean.parseBoolean(value);
+            case "lifecycle-handled" -> lifecycleHandled = Boolean.parseBoolean(value);
+            case "desired" -> desired(Integer.parseInt(value));
+            case "stable-for" -> stableFor = Lines.duration(value);
+            case "scans" -> scans = Integer.parseInt(value);
+            case "last-scan" -> scannedAt = Lines.ago(value);
+            case "mark" -> mark(value);
+            case "unmarked-for" -> unmarkedSince = Optional.of(Lines.ago(value));
+            case "mark-refused" -> markRefused = Boolean.parseBoolean(value);
+            case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
+            case "cluster" ->
+                cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
+            case "lists" -> list(name, rest);
+            case "cluster-seen" -> clusterSeen = Optional.of(ClusterId.parseHex(value));
+            case "learners-idle" -> learnersIdleSince.put(Lines.memberId(name), Lines.ago(rest));
+            case "overdue" -> overdue = Optional.of(value);
+            case "instances" -> instances(value);
+            case "members" -> member(value);
+            case "peers" -> peer(name, rest);
+            case "sightings" -> sighting(name, rest);
+            default -> throw new IllegalArgumentException("no such key");
+        }
+        return this;
+    }
+
+    private void mode(String mode) {
+        switch (mode) {
+            case "once" -> once();
+            case "periodic" -> periodic();
+            case "settled" -> settled();
+            default -> throw new IllegalArgumentException("is none of once, periodic, settled");
+        }
     }
 
     /**
@@ -130,39 +179,9 @@ final class Scene {
         return this;
     }
 
-    Scene stableFor(Duration duration) {
-        stableFor = duration;
-        return this;
-    }
-
-    Scene scans(int inARow) {
-        scans = inARow;
-        return this;
-    }
-
-    /** The group was last scanned that long ago. */
-    Scene lastScan(Duration ago) {
-        lastScanAgo = ago;
-        return this;
-    }
-
     /** If left out, the data directory holds data if {@link #nodes} names this node as a member that has started. */
     Scene data(String line) {
         data = Optional.of(Lines.data(line));
-        return this;
-    }
-
-    Scene peersFile() {
-        peersFile = PeersFileState.CURRENT;
-        return this;
-    }
-
-    /**
-     * The id of the cluster whose members are listed, or {@code bootstrapped}: the one that their URLs give at a
-     * bootstrap.
-     */
-    Scene cluster(String id) {
-        cluster = id.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(id));
         return this;
     }
 
@@ -209,22 +228,6 @@ final class Scene {
         return this;
     }
 
-    Scene role(Role changed) {
-        role = changed;
-        return this;
-    }
-
-    Scene joinAs(JoinAs changed) {
-        joinAs = changed;
-        return this;
-    }
-
-    /** The operator gives up this cluster. */
-    Scene givenUp(String id) {
-        givenUp = Optional.of(id);
-        return this;
-    }
-
     /** Selects one-shot mode, the default. */
     Scene once() {
         periodic = false;
@@ -240,61 +243,12 @@ final class Scene {
     /** Selects periodic mode, after it has settled. */
     Scene settled() {
         settled = true;
-        return periodic().peersFile();
+        peersFile = PeersFileState.CURRENT;
+        return periodic();
     }
 
     Scene notice(Notice.Kind kind) {
         notice = Optional.of(new Notice(kind, "told so"));
-        return this;
-    }
-
-    /** Sets the age of the notice. */
-    Scene noticed(Duration lasting) {
-        noticedAt = NOW.minus(lasting);
-        return this;
-    }
-
-    /** The group has lost an instance, such as {@code c terminated outside 0s 1}. */
-    Scene lost(String line) {
-        Sighting sighting = Lines.sighting(line);
-        lost.put(sighting.instance().orElseThrow(), sighting);
-        return this;
-    }
-
-    Scene learnerIdle(String member, String lasting) {
-        learnersIdleSince.put(Lines.memberId(member), NOW.minus(Lines.duration(lasting)));
-        return this;
-    }
-
-    /** A change that has been due, such as {@code promote c for 20s}. */
-    Scene overdue(String line) {
-        overdue = Optional.of(line);
-        return this;
-    }
-
-    /** Sets how long writing the mark has been the only remaining task. */
-    Scene unmarked(Duration lasting) {
-        unmarkedSince = Optional.of(NOW.minus(lasting));
-        return this;
-    }
-
-    Scene lifecycleHandled() {
-        lifecycleHandled = true;
-        return this;
-    }
-
-    Scene clusterSeen(String id) {
-        clusterSeen = Optional.of(ClusterId.parseHex(id));
-        return this;
-    }
-
-    Scene markRefused() {
-        markRefused = true;
-        return this;
-    }
-
-    Scene transferred() {
-        transferred = true;
         return this;
     }
 
@@ -330,8 +284,8 @@ final class Scene {
                 NOW,
                 self,
                 group,
-                NOW.minus(lastScanAgo).minus(stableFor),
-                NOW.minus(lastScanAgo),
+                scannedAt.minus(stableFor),
+                scannedAt,
                 scans,
                 data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY),
                 peersFile,

@@ -28,18 +28,18 @@ class TurnTest {
         "c, 40s, true"
     })
     void theOthersTakeOverOneAfterAnother(String self, String due, boolean acts) {
-        assertDecides(acts ? "remove e" : "leave to b: remove e", scene(self).overdue("remove e for " + due));
+        assertDecides(acts ? "remove e" : "leave to b: remove e", scene(self).set("overdue", "remove e for " + due));
     }
 
     @Test
     void aVoterThatIsNotHealthyHasNoRank() {
-        assertDecides("remove e", scene("d").peer("a", "not-serving").overdue("remove e for 10s"));
+        assertDecides("remove e", scene("d").peer("a", "not-serving").set("overdue", "remove e for 10s"));
     }
 
     @ParameterizedTest
     @CsvSource({"remove a for 1h", "promote c for 1h", "update e 10.0.0.9 for 1h"})
     void takesOverOnlyTheOverdueChange(String other) {
-        assertDecides("leave to b: remove e", scene("a").overdue(other));
+        assertDecides("leave to b: remove e", scene("a").set("overdue", other));
     }
 
     @Test
@@ -47,7 +47,7 @@ class TurnTest {
         Scene leader = Scene.running("a", "a leader, Terminating:Wait", "b voter", "c voter" + DEAD);
         assertDecides("leave to b: remove c", leader);
         Scene follower = Scene.running("a", "a voter, Terminating:Wait", "b leader", "c voter" + DEAD);
-        assertDecides("leave to b: remove c", follower.overdue("remove c for 1h"));
+        assertDecides("leave to b: remove c", follower.set("overdue", "remove c for 1h"));
     }
 
     @Test
