@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the parts of a decision, and formats it for comparison. */
-final class Decisions {
+public final class Decisions {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
     private Decisions() {}
@@ -50,7 +51,7 @@ final class Decisions {
     }
 
     /** The content of the peers file, if the decision has any. */
-    static Optional<InitialCluster> content(Decision decision) {
+    public static Optional<InitialCluster> content(Decision decision) {
         if (decision instanceof WritePeersFile write) {
             return Optional.of(write.content());
         }
@@ -94,6 +95,14 @@ final class Decisions {
     static void assertDecides(String expected, Scene scene) {
         Decision decision = scene.decide();
         assertEquals(expected, format(decision), explanation(decision));
+    }
+
+    /** Also checks the rule, and a part of the text shown to operators. */
+    static void assertDecides(String rule, String expected, String reason, Scene scene) {
+        Decision decision = scene.decide();
+        String text = explanation(decision);
+        assertEquals(rule + ": " + expected, decision.reason().rule() + ": " + format(decision), text);
+        assertTrue(text.contains(reason), text);
     }
 
     private static String format(MembershipChange change) {

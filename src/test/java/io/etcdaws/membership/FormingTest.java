@@ -5,7 +5,7 @@ import static io.etcdaws.membership.Decisions.assertDecides;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the exact limits of the margins for forming a cluster, which the scenarios do not cover. */
+/** Tests when a new cluster must not form yet. */
 class FormingTest {
     /** The stable margin is 5 s. */
     @ParameterizedTest
@@ -26,5 +26,20 @@ class FormingTest {
                 .set("scans", scans)
                 .set("last-scan", lastScanAgo);
         assertDecides(kind, scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A silent peer may still run etcd.
+            c silent                                    | wait for others | i-0000000c at 10.0.0.3
+            # A TLS error, an HTTP error or a disabled API means that etcd is running, also on a leaving instance.
+            c rejected                                  | wait until safe | correct etcd.tls
+            c not-serving; d rejected, Terminating:Wait | wait until safe | i-0000000d at 10.0.0.4
+            # The cluster may have lost its quorum before it had marked the group.
+            c not-serving; d not-serving, Terminating   | wait until safe | may have the data of a cluster that formed shortly before
+            """)
+    void waitsForAPeerThatMayBelongToACluster(String peers, String decided, String reason) {
+        Scene scene = Scene.of("a").desired(3).nodes("a not-serving", "b not-serving");
+        assertDecides("form-new-cluster", decided, reason, scene.nodes(peers.split("; ")));
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -100,5 +101,19 @@ class LearnersTest {
                 .peers("c not-serving, 10.9.9.9 not-serving")
                 .set("learners-idle", "c 1h");
         assertEquals("waits", verdict(scene));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # It blocks nobody. An operator may have added it, and it does no harm.
+            running outside 1h 99 | unasked, outside
+            # The AWS answer may be partial, or the instance may return.
+            running outside 59s 4 | not-serving
+            # A single answer may be wrong.
+            running outside 1h 1  | not-serving
+            """)
+    void aLearnerOutsideTheGroupStaysUntilItIsProvenToBlockAnInstance(String instance, String joiner) {
+        Scene detached = Scene.running("a", "a leader", "b voter", "c learner, " + instance, "d " + joiner);
+        assertDecides("wait-for-others", "wait for others", "to become a voter", detached);
     }
 }

@@ -42,14 +42,6 @@ class LeavingTest {
     }
 
     @ParameterizedTest
-    // The group still shows this instance in service: its answer is older than the notice, and a hook may hold the
-    // instance.
-    @CsvSource({"TERMINATING, wait until safe", "INTERRUPTED, remove a", "AT_RISK, transfer leadership to b"})
-    void aNeededMemberLeavesOnlyOnTermination(Kind kind, String decided) {
-        assertDecides(decided, scene(kind));
-    }
-
-    @ParameterizedTest
     @CsvSource({
         "voter, Terminating:Wait, 2, true",
         "voter, InService, 2, true",
@@ -72,11 +64,23 @@ class LeavingTest {
     }
 
     @Test
-    void aNodeAtRiskTransfersTheLeadershipOnceAndOneThatEndsWheneverItLeads() {
-        assertDecides("converged", scene(Kind.AT_RISK).set("transferred", "true"));
-        assertDecides(
-                "transfer leadership to b",
-                scene(Kind.TERMINATING).peer("c", "silent").set("transferred", "true"));
+    void aTerminatingNodeTransfersTheLeadershipWheneverItLeads() {
+        Scene scene = scene(Kind.TERMINATING).peer("c", "silent");
+        assertDecides("transfer leadership to b", scene.set("transferred", "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The group's answer is older than the notice, and a hook may hold the instance.
+            TERMINATING | a leader; b voter; c voter            | wait until safe
+            INTERRUPTED | a leader; b voter; c voter            | remove a
+            # A group that does not show this instance does not hold it.
+            TERMINATING | a leader, outside; b voter; c voter   | remove a
+            # A learner never leads.
+            TERMINATING | a leader, Terminating:Wait; b learner | hold terminating
+            """)
+    void aNeededMemberLeavesOnlyIfNoHookCanHoldItsInstance(Kind kind, String nodes, String decided) {
+        assertDecides(decided, scene(kind, nodes.split("; ")));
     }
 
     @ParameterizedTest
@@ -107,12 +111,6 @@ class LeavingTest {
         assertDecides("transfer leadership to a", scene);
     }
 
-    @Test
-    void aLearnerNeverLeads() {
-        Scene scene = scene(Kind.TERMINATING, "a leader, Terminating:Wait", "b learner");
-        assertDecides("hold terminating", scene.desired(2));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "Terminating:Wait, complete terminating",
@@ -125,10 +123,5 @@ class LeavingTest {
     void aHookIsCompletedOnlyIfOneHoldsTheInstance(String lifecycle, String decided) {
         Scene scene = scene(Kind.TERMINATING, "a not-serving, " + lifecycle, "b leader");
         assertDecides(decided, scene.data("holds-data"));
-    }
-
-    @Test
-    void aGroupThatDoesNotShowThisInstanceHoldsNothingUp() {
-        assertDecides("remove a", scene(Kind.TERMINATING, "a leader, outside", "b voter", "c voter"));
     }
 }

@@ -1,7 +1,9 @@
 package io.etcdaws.membership;
 
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +49,6 @@ class PeriodicRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "i-0000000c 10.0.0.9 InService running, as 3, correct-peer-url: update c to http://10.0.0.9:2380",
         // It sees no quorum, but is still the same member.
         "i-0000000c 10.0.0.9 InService running, as 3 no-quorum, correct-peer-url: update c to http://10.0.0.9:2380",
         "i-0000000c 10.0.0.9 InService running, as 3 no-quorum cluster c2, wait-for-others: wait for others",
@@ -71,6 +72,36 @@ class PeriodicRulesTest {
     void aPeerUrlIsNotCorrectedInVain(String members, String decided) {
         Scene scene = moved("i-0000000c 10.0.0.9 InService running", "as 3");
         decides(decided, scene.list("members", "a, b, " + members));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Only the member itself proves where it is.
+            serving | c         | as 4 | wait-for-others | wait for others | to become healthy
+            # The change may briefly isolate the member, so the other healthy voters must be a quorum.
+            silent  | c         | as 3 | wait-for-others | wait for others | to become healthy
+            # Updating the peer URL of a learner would make etcd promote it, even if it is behind.
+            serving | c learner | as 3 | promote-learner | promote c       | up to date
+            """)
+    void aPeerUrlIsNotCorrectedWhileThatIsUnsafe(
+            String second, String third, String seen, String rule, String decided, String reason) {
+        Scene scene = moved("i-0000000c 10.0.0.9 InService running", seen);
+        assertDecides(rule, decided, reason, scene.peer("b", second).members("a", "b", third));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The marked cluster may hold the real data.
+            a | mark         | c2
+            # AWS's refusal is reported once, and everything else still works.
+            a | mark-refused | true
+            # Only one node needs to write the mark, so the others wait for the leader's node.
+            b | unmarked-for | 9s
+            """)
+    void doesNotMarkTheGroup(String self, String key, String value) {
+        Scene scene = Scene.of(self).settled().nodes("a leader", "b voter", "c voter");
+        assertDecides("no-change-needed", "converged", "are healthy", scene.set(key, value));
+        assertEquals(Stream.of("a", "b", "c").map(Scenario::fileEntry).toList(), Decisions.file(scene.decide()));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Instant;
@@ -87,6 +88,35 @@ class RemovalTest {
                 verdict(scene.sighting("c", "c terminated outside 1h 99").peer("c", state)));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # One answer may be stale. Two reads at least ten seconds apart confirm the loss.
+            silent, not-found outside 2s 1      | wait for time | EC2 does not know i-0000000c
+            silent, not-found outside 11s 2     | remove c      | unknown to EC2
+            # It was detached, and its etcd does not run.
+            not-serving, running outside 61s 12 | remove c      | not in the group
+            """)
+    void aJoiningNodeRemovesADarkMemberWhenEc2HasConfirmedItsLoss(String third, String decided, String reason) {
+        assertDecides("remove-dead-member", decided, reason, joining(third));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A firewall, such as a security group, may hide the member from this node only.
+            silent, running outside 1h 100    | wait for others                       | healthy voters
+            # An instance in Standby, Pending or Terminating:Wait still exists.
+            not-serving, Standby              | wait for others                       | more healthy voters
+            # Otherwise one wrong answer from AWS could remove a live member.
+            serving, terminated outside 1h 50 | add http://10.0.0.4:2380 as a learner | not a member yet
+            """)
+    void aJoiningNodeRemovesNoMemberThatMayLive(String third, String decided, String reason) {
+        assertDecides("join-cluster", decided, reason, joining(third));
+    }
+
+    private static Scene joining(String third) {
+        return Scene.of("d").nodes("a leader", "b voter", "c voter " + third, "d not-serving");
+    }
+
     @Test
     void aMemberWhoseInstanceNobodyLookedUpStays() {
         assertEquals("stays", verdict(scene));
@@ -101,29 +131,21 @@ class RemovalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        // Remove-after, since somebody may be adding a machine by hand.
-        "- not-found outside 10s 2, wait for time",
-        "- not-found outside 59s 9, wait for time",
-        "- not-found outside 60s 2, remove",
-        // Its instance is known and has terminated.
-        "c terminated outside 0s 1, remove",
-        "c running in-group 24h 999, stays"
-    })
-    void anUnstartedMemberWithoutAnInstanceGetsMoreTime(String sighting, String verdict) {
-        assertEquals(verdict, verdict(scene.members("a", "b", "c unnamed").sighting("c", sighting)));
-    }
-
-    @Test
-    void aForeignMemberStays() {
-        scene.members("a", "b", "3 onprem-1 10.0.0.3").sighting("c", "- not-found outside 24h 999");
-        assertEquals("stays", verdict(scene));
-    }
-
-    @Test
-    void aMemberNamedOtherwiseWhoseAddressLedToAnInstanceIsNotForeign() {
-        scene.members("a", "b", "3 etcd2 10.0.0.3").sighting("c", "c terminated outside 1m 2");
-        assertEquals("remove", verdict(scene));
+    @CsvSource(delimiter = '|', textBlock = """
+            # An unstarted member gets remove-after, since somebody may be adding a machine by hand.
+            unnamed  | - not-found outside 10s 2   | wait for time
+            unnamed  | - not-found outside 59s 9   | wait for time
+            unnamed  | - not-found outside 60s 2   | remove
+            # Its instance is known.
+            unnamed  | c terminated outside 0s 1   | remove
+            unnamed  | c running in-group 24h 999  | stays
+            # A member with another name is foreign, unless its address has led to an instance.
+            onprem-1 | - not-found outside 24h 999 | stays
+            etcd2    | c terminated outside 1m 2   | remove
+            """)
+    void aMemberThatIsNotNamedAfterAnInstanceNeedsMoreProof(String name, String sighting, String verdict) {
+        scene.members("a", "b", "3 " + name + " 10.0.0.3").sighting("c", sighting);
+        assertEquals(verdict, verdict(scene));
     }
 
     @Test

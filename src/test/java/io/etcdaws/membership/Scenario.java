@@ -16,19 +16,12 @@ import java.util.stream.Stream;
  *
  * @param title the expected behavior, as a sentence
  * @param scene the observation and policy
- * @param expected the expected decision
+ * @param decision the expected decision, as {@link Decisions#format} formats it
+ * @param rule the name of the rule that decides
+ * @param file the peers file's entries, sorted by name; empty if none is written
+ * @param reason a part of the text shown to operators
  */
-record Scenario(String title, Scene scene, Expected expected) {
-    /**
-     * The expected decision.
-     *
-     * @param decision as {@link Decisions#format} formats it
-     * @param rule the rule's name
-     * @param file the file's entries, sorted by name; empty if none is written
-     * @param reason a part of the text shown to operators
-     */
-    record Expected(String decision, String rule, List<Entry> file, String reason) {}
-
+record Scenario(String title, Scene scene, String decision, String rule, List<Entry> file, String reason) {
     private static final Set<String> OTHER_KEYS = Set.of("title", "why", "self", "decision", "rule", "file", "reason");
 
     /** Reads a scenario. Errors name the file and the key. */
@@ -51,11 +44,10 @@ record Scenario(String title, Scene scene, Expected expected) {
             return new Scenario(
                     config.getString("title"),
                     scene,
-                    new Expected(
-                            config.getString("decision"),
-                            rule,
-                            entries.stream().map(Scenario::fileEntry).toList(),
-                            config.getString("reason")));
+                    config.getString("decision"),
+                    rule,
+                    entries.stream().map(Scenario::fileEntry).toList(),
+                    config.getString("reason"));
         } catch (ConfigException e) {
             throw new IllegalArgumentException(file.getName() + ": " + e.getMessage(), e);
         }
@@ -79,7 +71,7 @@ record Scenario(String title, Scene scene, Expected expected) {
     }
 
     /** {@code c} stands for the entry of node c. */
-    private static Entry fileEntry(String text) {
+    static Entry fileEntry(String text) {
         String[] nameAndUrl =
                 (text.contains("=") ? text : Lines.instanceId(text) + "=" + Lines.peerUrl(text)).split("=", 2);
         return new Entry(nameAndUrl[0], nameAndUrl[1]);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.Scenario.Expected;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,15 +33,8 @@ class ScenarioTest {
     }
 
     private static void check(Scenario scenario) {
-        Decision decision = scenario.scene().decide();
-        Expected expected = scenario.expected();
-        String text = Decisions.explanation(decision);
-        Expected actual = new Expected(
-                Decisions.format(decision),
-                decision.reason().rule().toString(),
-                Decisions.file(decision),
-                text.contains(expected.reason()) ? expected.reason() : text);
-        assertEquals(expected, actual, text);
+        Decisions.assertDecides(scenario.rule(), scenario.decision(), scenario.reason(), scenario.scene());
+        assertEquals(scenario.file(), Decisions.file(scenario.scene().decide()));
     }
 
     @Test
