@@ -10,9 +10,9 @@ import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decider;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
-import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.WriteMark;
 import io.etcdaws.membership.Decision.WritePeersFile;
+import io.etcdaws.membership.Decisions;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.Instance;
@@ -189,7 +189,7 @@ final class Exploration {
                 && isTooEarly(world, write.content())) {
             return Optional.empty();
         }
-        Optional<InitialCluster> content = content(decision);
+        Optional<InitialCluster> content = Decisions.content(decision);
         if (content.isPresent() && content.equals(node.file())) {
             return node.settled() ? Optional.empty() : Optional.of(world.with(node.idle(true)));
         }
@@ -210,13 +210,6 @@ final class Exploration {
                 .filter(node -> world.started(node).isPresent())
                 .anyMatch(node -> node.disk().isPresent()
                         || !node.file().orElseThrow().entries().equals(list.entries()));
-    }
-
-    private static Optional<InitialCluster> content(Decision decision) {
-        if (decision instanceof WritePeersFile write) {
-            return Optional.of(write.content());
-        }
-        return decision instanceof Converged converged ? Optional.of(converged.content()) : Optional.empty();
     }
 
     private static Optional<Act> change(CoarseWorld world, Decision decision) {
@@ -293,7 +286,7 @@ final class Exploration {
                 .findFirst()
                 .orElseThrow();
         boolean inGroup = behind.life() == Life.IN_GROUP;
-        // An unnamed member's instance is decided up by address, and a terminated instance has no address.
+        // An unnamed member's instance is looked up by address, and a terminated instance has no address.
         boolean found = inGroup || !member.name().isEmpty();
         return new Sighting(
                 found ? Optional.of(new InstanceId(behind.name())) : Optional.empty(),

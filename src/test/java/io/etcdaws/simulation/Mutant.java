@@ -127,13 +127,10 @@ public final class Mutant {
                         .then(Kind.AWS_ANSWERS_IN_PART, 0, 2_000, 8_000, 30, 40)
                         .then(Kind.REBOOT, 1, 2_000, 8_000)
                         .nodes(5);
-            case LEARNER_HAS_CAUGHT_UP, ETCD_CHECKS_LEARNER ->
+            case LEARNER_HAS_CAUGHT_UP ->
                 then(Kind.SCALE_OUT, 0, 0, 1, 2)
                         .then(Kind.FREEZE_ETCD, 3, 6_000, 12_000, 40)
-                        .alsoWithout(
-                                guard == Guard.LEARNER_HAS_CAUGHT_UP
-                                        ? Guard.ETCD_CHECKS_LEARNER
-                                        : Guard.LEARNER_HAS_CAUGHT_UP);
+                        .alsoWithout(Guard.ETCD_CHECKS_LEARNER);
             case QUORUM_DURING_URL_CHANGE ->
                 then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
                         .then(Kind.READDRESS, 2, 3_000, 5_000)
@@ -147,10 +144,8 @@ public final class Mutant {
                 then(Kind.PAUSE_IN_CHANGE, 1, 0, 1, 8, 40)
                         .then(Kind.INTERRUPT, 1, 1, 2)
                         .then(Kind.FREEZE_ETCD, 2, 500, 12_000, 40);
-            case QUORUM_AFTER_PROMOTION ->
-                then(Kind.SCALE_OUT, 0, 0, 1, 2)
-                        .then(Kind.FREEZE_ETCD, 1, 3_000, 12_000, 40)
-                        .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
+            case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
+                throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };
     }
 
