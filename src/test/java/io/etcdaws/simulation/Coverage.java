@@ -27,6 +27,9 @@ final class Coverage {
     final LongAdder schedules = new LongAdder();
     final LongAdder rounds = new LongAdder();
 
+    /** The probes that only asked for a peer's status. */
+    final LongAdder rechecks = new LongAdder();
+
     /** Counts a round, and the guards that fired in it. */
     void round(Round round, Policy policy, Set<Guard> guards) {
         rounds.increment();

@@ -58,6 +58,7 @@ final class EtcdPort implements EtcdClient {
     /** A status says nothing about the quorum or the member list. */
     @Override
     public CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
+        world.coverage.rechecks.increment();
         return probe(peer, deadline)
                 .thenApply(state -> state instanceof PeerState.Serving now
                                 && now.self().equals(before.self())

@@ -56,6 +56,7 @@ final class Simulation implements EtcdModel.Watcher {
     final EtcdApi api;
     final AwsModel aws = new AwsModel(this);
     final Launcher launcher;
+    final Coverage coverage;
     final Recovery recovery = new Recovery(this);
     final List<InFlight> inFlight = new ArrayList<>();
 
@@ -80,7 +81,6 @@ final class Simulation implements EtcdModel.Watcher {
                     new ProgressInvariants(this).all())
             .flatMap(List::stream)
             .toList();
-    private final Coverage coverage;
     private final @Nullable Consumer<String> transcript;
     private final List<Runnable> thawed = new ArrayList<>();
     private final Map<Address, SimulatedInstance> named = new HashMap<>();

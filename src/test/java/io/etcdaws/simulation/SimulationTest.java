@@ -29,6 +29,7 @@ final class SimulationTest {
 
         assertEquals(Map.of(), run.failed, "run scripts/simulate --nodes 1..7 --seed with one of these");
         assertEquals(SCHEDULES, run.coverage.schedules.sum());
+        assertTrue(run.coverage.rechecks.sum() > SCHEDULES, "too few probes ask only for the status");
     }
 
     @Test
