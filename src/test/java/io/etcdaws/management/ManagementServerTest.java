@@ -72,8 +72,8 @@ class ManagementServerTest {
     @Test
     void metricsAndStatusCanBeRead() {
         readiness.ended(converged(healthy()));
-        assertEquals(1, PrometheusText.parse(http.get("/metrics").body()).get("etcd_aws_ready"));
-        assertEquals(1, PrometheusText.parse(http.get("/metrics").body()).get("etcd_aws_leader"));
+        List<String> samples = http.get("/metrics").body().lines().toList();
+        assertTrue(samples.containsAll(List.of("etcd_aws_ready 1.0", "etcd_aws_leader 1.0")), samples::toString);
         assertEquals("1.2.3", json("/status").get("version").getAsString());
     }
 

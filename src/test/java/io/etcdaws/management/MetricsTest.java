@@ -11,7 +11,6 @@ import static io.etcdaws.management.SampleRounds.round;
 import static io.etcdaws.management.SampleRounds.withPeers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
@@ -44,6 +44,7 @@ class MetricsTest {
         assertEquals(0, samples.get("etcd_aws_condition{kind=\"even_voters\"}"));
         assertEquals(0, samples.get("etcd_aws_membership_changes_total{kind=\"promote\",outcome=\"uncertain\"}"));
         assertEquals(0, samples.get("etcd_aws_ready"));
+        assertEquals(0, samples.get("etcd_aws_leader"));
         assertEquals(1, samples.get("etcd_aws_build_info{version=\"1.2.3\"}"));
     }
 
@@ -130,36 +131,17 @@ class MetricsTest {
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"changed\"}"));
     }
 
-    @Test
-    void reportsWhetherThisNodeIsReadyAndLeads() {
-        Map<String, Double> samples = PrometheusText.parse(metrics.text(true, true));
-        assertEquals(1, samples.get("etcd_aws_ready"));
-        assertEquals(1, samples.get("etcd_aws_leader"));
-        assertEquals(0, scrape().get("etcd_aws_leader"));
-    }
-
-    @Test
-    void theCheckOfTheFormatIsStrict() {
-        String metric = "# HELP etcd_aws_x Some.\n# TYPE etcd_aws_x gauge\n";
-        assertEquals(
-                Map.of("etcd_aws_x{a=\"1\",b=\"2\"}", 3.0),
-                PrometheusText.parse(metric + "etcd_aws_x{b=\"2\",a=\"1\"} 3\n"));
-        for (String wrong : List.of(
-                metric + "etcd_aws_x 1",
-                metric + "etcd_aws_x 1\netcd_aws_x 2\n",
-                metric + "etcd_aws_y 1\n",
-                metric + "etcd_aws_x{a=\"1\" 1\n",
-                metric + "etcd_aws_x{a=\"\\q\"} 1\n",
-                metric + "etcd_aws_x one\n",
-                metric + metric,
-                "etcd_aws_x 1\n",
-                "# HELP etcd_aws_x Some.\n# TYPE etcd_aws_x counter\netcd_aws_x 1\n")) {
-            assertThrows(AssertionError.class, () -> PrometheusText.parse(wrong), wrong);
-        }
-        assertTrue(metrics.text(false, false).startsWith("# HELP etcd_aws_"));
-    }
-
+    /** The value of each sample, by its name and labels. Also checks the names and help texts of all metrics. */
     private Map<String, Double> scrape() {
-        return PrometheusText.parse(metrics.text(false, false));
+        String text = metrics.text(false, false);
+        for (String metric : text.split("(?=# HELP )", -1)) {
+            assertTrue(metric.matches("# HELP (etcd_aws_[a-z0-9_]+) \\S.*\n# TYPE \\1 \\w+\n[^#]*"), metric);
+            assertEquals(
+                    metric.contains(" counter\n"), metric.contains("_total "), "_total is for counters: " + metric);
+        }
+        return text.lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" (?=[^ ]+$)"))
+                .collect(Collectors.toMap(sample -> sample[0], sample -> Double.valueOf(sample[1])));
     }
 }
