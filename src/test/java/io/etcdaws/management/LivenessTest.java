@@ -15,33 +15,27 @@ class LivenessTest {
 
     @Test
     void isLiveForALimitedTimeBeforeTheFirstRound() {
-        clock.forward(Duration.ofMinutes(5));
-        assertTrue(lives());
-        clock.forward(Duration.ofMillis(1));
-        assertFalse(lives());
+        assertLiveForExactly(Duration.ofMinutes(5));
     }
 
     @Test
     void isLiveUntilARoundTakesTooLong() {
         clock.forward(Duration.ofHours(1));
         liveness.began(clock.instant());
-        clock.forward(Duration.ofMinutes(5));
-        assertTrue(lives());
-        clock.forward(Duration.ofSeconds(1));
-        assertFalse(lives());
+        assertLiveForExactly(Duration.ofMinutes(5));
     }
 
     @Test
     void isLiveUntilTheNextRoundIsOverdue() {
         liveness.began(T0);
         liveness.ended(failed(1));
-        clock.forward(Duration.ofSeconds(32).plusMinutes(5));
-        assertTrue(lives());
-        clock.forward(Duration.ofSeconds(1));
-        assertFalse(lives());
+        assertLiveForExactly(Duration.ofSeconds(32).plusMinutes(5));
     }
 
-    private boolean lives() {
-        return liveness.problems().isEmpty();
+    private void assertLiveForExactly(Duration time) {
+        clock.forward(time);
+        assertTrue(liveness.problems().isEmpty());
+        clock.forward(Duration.ofMillis(1));
+        assertFalse(liveness.problems().isEmpty());
     }
 }

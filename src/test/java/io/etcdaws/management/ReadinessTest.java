@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
     private static final Duration LATEST = Duration.ofMinutes(2);
+    private static final Observation WITHOUT_QUORUM = withPeers(serving(1, CLUSTER, false, false));
 
     private final HandClock clock = new HandClock();
     private final List<Address> probed = new ArrayList<>();
@@ -78,7 +79,7 @@ class ReadinessTest {
 
     @Test
     void isReadyAsSoonAsTheClusterThatWasSeenHasQuorumAgain() {
-        readiness.ended(refused(withoutQuorum()));
+        readiness.ended(refused(WITHOUT_QUORUM));
         assertEquals(List.of(), problems());
     }
 
@@ -89,10 +90,6 @@ class ReadinessTest {
         Observation two = withPeers(serving(1), serving(2, new ClusterId(0xc2), true, false));
         readiness.ended(refused(two));
         assertNotReady("no single cluster");
-    }
-
-    private static Observation withoutQuorum() {
-        return withPeers(serving(1, CLUSTER, false, false));
     }
 
     @Test
@@ -161,7 +158,7 @@ class ReadinessTest {
         present.set(0, true);
         assertTrue(problems().isEmpty());
         assertFalse(readiness.leads());
-        readiness.ended(refused(withoutQuorum()));
+        readiness.ended(refused(WITHOUT_QUORUM));
         assertFalse(problems().isEmpty());
     }
 

@@ -44,7 +44,7 @@ import java.util.Set;
  * Sample rounds for tests. In {@link #healthy}, the third of three members is silent, and a learner at 10.0.0.4 has not
  * started. This node is the first member and the leader.
  */
-final class SampleRounds {
+public final class SampleRounds {
     static final List<Member> MEMBERS = List.of(
             Samples.A,
             Samples.B,
@@ -59,9 +59,9 @@ final class SampleRounds {
     private SampleRounds() {}
 
     /** The audit record of an attempt to remove member 3. */
-    static Audit audit(ChangeOutcome outcome) {
+    public static Audit audit(ChangeOutcome outcome) {
         ClusterView view = new ClusterView(CLUSTER, MEMBERS, empty(), Map.of(), Set.of());
-        Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance is terminated", List.of());
+        Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "its instance\nis terminated", List.of("one", "two"));
         return new Audit(T0, SELF, new ChangeMembership(new Remove(Samples.C), view, reason), outcome);
     }
 
