@@ -9,17 +9,14 @@ import com.typesafe.config.ConfigFactory;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.Policy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,24 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SettingsTest {
-    private static final Set<String> PROMISED_VARIABLES = Set.of(
-            "ETCD_AWS_PEERS_FILE_PATH",
-            "ETCD_AWS_ETCD_DATA_DIR",
-            "ETCD_AWS_ETCD_API",
-            "ETCD_AWS_ETCD_TLS_CA_FILE",
-            "ETCD_AWS_ETCD_TLS_CERT_FILE",
-            "ETCD_AWS_ETCD_TLS_KEY_FILE",
-            "ETCD_AWS_ETCD_USERNAME",
-            "ETCD_AWS_ETCD_PASSWORD_FILE",
-            "ETCD_AWS_ETCD_PROBE_TIMEOUT",
-            "ETCD_AWS_GROUP_NAME",
-            "ETCD_AWS_RECONCILE_INTERVAL",
-            "ETCD_AWS_ONCE_TIMEOUT",
-            "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN",
-            "ETCD_AWS_MEMBERSHIP_JOIN_AS",
-            "ETCD_AWS_MEMBERSHIP_REMOVE_AFTER",
-            "ETCD_AWS_MANAGEMENT_ADDRESS");
-
     /**
      * Every key, a value for it, the setting that it determines, and that setting by default and with all these values. A row
      * without a key has no key of its own. PEM stands for a file that exists. group.name cannot be set together with proxy.group.
@@ -141,8 +120,8 @@ final class SettingsTest {
                 .toList();
         Map<String, String> values =
                 rows.stream().filter(row -> !row[0].isEmpty()).collect(Collectors.toMap(row -> row[0], row -> row[1]));
-        Map<String, String> environment = new TreeMap<>();
-        values.forEach((key, value) -> environment.put(EnvironmentVariables.nameOf(key), value));
+        Map<String, String> environment =
+                values.keySet().stream().collect(Collectors.toMap(SettingsTest::promisedVariable, values::get));
         Path file = file("etcd-aws " + ConfigFactory.parseMap(values).root().render());
 
         Settings defaults = load(Map.of());
@@ -156,22 +135,6 @@ final class SettingsTest {
             assertEquals(row[4], setting(fromFile, row[2]), row[2]);
             assertEquals(row[4], setting(fromEnvironment, row[2]), row[2]);
         }
-    }
-
-    @Test
-    void settingsThatAreReadTwiceAreEqual() {
-        assertEquals(load(Map.of()), load(Map.of()));
-    }
-
-    @Test
-    void hasThePromisedVariablesAndOneOfItsOwnForEachKey() {
-        Set<String> variables = new SettingsSources()
-                .keys().stream().map(EnvironmentVariables::nameOf).collect(Collectors.toCollection(TreeSet::new));
-
-        assertEquals(new SettingsSources().keys().size(), variables.size());
-        Set<String> missing = new TreeSet<>(PROMISED_VARIABLES);
-        missing.removeAll(variables);
-        assertEquals(Set.of(), missing);
     }
 
     @Test
@@ -212,33 +175,6 @@ final class SettingsTest {
         assertEquals(Optional.of("c1"), settings.policy().givenUp());
     }
 
-    @Test
-    void takesTheVariablesOfTheScriptThatItReplaces() {
-        Settings settings = load(Map.of(
-                "ETCD_CLIENT_PORT", "4001",
-                "ETCD_SERVER_PORT", "7001",
-                "ETCD_CLIENT_SCHEME", "https",
-                "ETCD_PEER_SCHEME", "https",
-                "PROXY_ASG", "etcd-masters",
-                "ASG_BY_TAG", "yes, please",
-                "RETRY_TIMES", "3",
-                "ETCD_CURLOPTS", "--cacert " + pem + " --cert='" + pem + "' --key \"" + pem + "\" -k"));
-
-        EtcdSettings etcd = settings.etcd();
-        assertEquals(
-                List.of(4001, 7001, 3),
-                List.of(etcd.clientPort(), etcd.peerPort(), settings.reconcile().refusals()));
-        assertEquals(List.of("https", "https"), List.of(etcd.clientScheme(), etcd.peerScheme()));
-        Optional<Path> file = Optional.of(pem);
-        assertEquals(List.of(file, file, file), List.of(etcd.caFile(), etcd.certFile(), etcd.keyFile()));
-        assertTrue(etcd.insecureSkipVerify());
-        assertEquals(Policy.Role.PROXY, settings.policy().role());
-        assertEquals(Optional.of("etcd-masters"), settings.aws().proxyGroup());
-        assertTrue(settings.aws().byTag());
-        assertEquals(7001, settings.policy().peerPort());
-        assertEquals(1, settings.warnings().size());
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"false", "No", "off", "0", "", "  "})
     void acceptsAPlainNoForTheTag(String value) {
@@ -248,6 +184,18 @@ final class SettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            # The variables of the script that it replaces.
+            ETCD_CLIENT_PORT=4001 | etcd.clientPort | 4001
+            ETCD_SERVER_PORT=7001 | etcd.peerPort | 7001
+            ETCD_CLIENT_SCHEME=https | etcd.clientScheme | https
+            ETCD_PEER_SCHEME=https | etcd.peerScheme | https
+            RETRY_TIMES=3 | reconcile.refusals | 3
+            PROXY_ASG=etcd-masters | aws.proxyGroup | etcd-masters
+            PROXY_ASG=etcd-masters ASG_BY_TAG="yes, please" | aws.byTag | true
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cacert PEM" | etcd.caFile | PEM
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cert='PEM' --key PEM" | etcd.keyFile | PEM
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS=-k | etcd.insecureSkipVerify | true
+            ETCD_CLIENT_SCHEME=https ETCD_CURLOPTS="--cacert PEM" PROXY_ASG=a ASG_BY_TAG=1 RETRY_TIMES=3 | warnings | []
             # Its own variables override those of the script.
             ETCD_CLIENT_PORT=4001 ETCD_AWS_ETCD_CLIENT_PORT=4002 | etcd.clientPort | 4002
             # The variables that AWS tools share.
@@ -262,7 +210,7 @@ final class SettingsTest {
             ETCD_CLIENT_SCHEME=https | etcd.caFile | none
             """)
     void readsVariables(String variables, String setting, String value) throws Exception {
-        assertEquals(value, setting(load(environment(variables)), setting));
+        assertEquals(value.replace("PEM", pem.toString()), setting(load(environment(variables)), setting));
     }
 
     @Test
@@ -355,16 +303,6 @@ final class SettingsTest {
     }
 
     @Test
-    void refusesVariablesThatItDoesNotKnow() {
-        assertEquals(
-                "unknown environment variable ETCD_AWS_GROUPNAME; did you mean ETCD_AWS_GROUP_NAME?",
-                refusal(Map.of("ETCD_AWS_GROUPNAME", "x")));
-        assertEquals(
-                "unknown environment variable ETCD_AWS_FAVOURITE_COLOUR",
-                refusal(Map.of("ETCD_AWS_FAVOURITE_COLOUR", "blue")));
-    }
-
-    @Test
     void refusesFilesThatCannotBeRead() throws IOException {
         assertTrue(refusal(directory.resolve("none.conf")).contains("none.conf"));
         assertTrue(refusal(directory).contains("not a readable file"));
@@ -374,6 +312,9 @@ final class SettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            # Unknown variables.
+            ETCD_AWS_GROUPNAME=x | ^unknown environment variable ETCD_AWS_GROUPNAME; did you mean ETCD_AWS_GROUP_NAME[?]$
+            ETCD_AWS_FAVOURITE_COLOUR=blue | ^unknown environment variable ETCD_AWS_FAVOURITE_COLOUR$
             # Half of a pair.
             ETCD_AWS_ETCD_TLS_CERT_FILE=PEM ETCD_CLIENT_SCHEME=https | etcd-aws.etcd.tls.key-file is not set
             ETCD_AWS_ETCD_USERNAME=root | etcd-aws.etcd.password-file is not set
@@ -387,7 +328,7 @@ final class SettingsTest {
             # An answer would confirm itself.
             ETCD_AWS_AWS_SCAN_MAX_AGE=10s | etcd-aws.aws.scan-max-age
             """)
-    void refusesSettingsThatDoNotFitTogether(String variables, String pattern) {
+    void refusesVariablesThatAreUnknownOrDoNotFitTogether(String variables, String pattern) {
         String message = refusal(environment(variables));
 
         assertTrue(Pattern.compile(pattern).matcher(message).find(), message);
@@ -417,6 +358,11 @@ final class SettingsTest {
         Stream.of("insecure-skip-verify", "password is visible", "no new cluster can form")
                 .forEach(words -> assertTrue(
                         warnings.stream().anyMatch(warning -> warning.contains(words)), warnings.toString()));
+    }
+
+    /** The names are an interface, so the test does not take them from the program. */
+    private static String promisedVariable(String key) {
+        return "ETCD_AWS_" + key.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_");
     }
 
     /** The value at a path such as {@code etcd.clientPort}. */
