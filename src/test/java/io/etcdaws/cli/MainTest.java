@@ -79,15 +79,11 @@ final class MainTest {
                 "--force-new-cluster c1 --timeout PT90S --output json --config=/a.conf plan",
             })
     void takesOptionsBeforeTheCommandAndAfter(String line) {
-        Map<Option, Object> options = Map.of(
-                Option.CONFIG,
-                Path.of("/a.conf"),
-                Option.OUTPUT,
-                OutputFormat.JSON,
-                Option.TIMEOUT,
-                Duration.ofSeconds(90),
-                Option.FORCE_NEW_CLUSTER,
-                "c1");
+        Map<Option, Object> options = Map.ofEntries(
+                Map.entry(Option.CONFIG, Path.of("/a.conf")),
+                Map.entry(Option.OUTPUT, OutputFormat.JSON),
+                Map.entry(Option.TIMEOUT, Duration.ofSeconds(90)),
+                Map.entry(Option.FORCE_NEW_CLUSTER, "c1"));
         assertEquals(new Invocation(Command.PLAN, options, Optional.empty()), invocation(line));
     }
 

@@ -22,14 +22,10 @@ import org.junit.jupiter.api.Test;
 final class PlanReportTest {
     @Test
     void reportsWhyAContentCannotBeWritten() {
-        PlanReport report = report("a,b");
-
-        String text = report.as(OutputFormat.TEXT);
+        String text = report("a,b").as(OutputFormat.TEXT);
         assertTrue(text.contains("cannot write the peers file /etc/peers: the member name"), text);
 
-        JsonObject decision = JsonParser.parseString(report.as(OutputFormat.JSON))
-                .getAsJsonObject()
-                .getAsJsonObject("decision");
+        JsonObject decision = json("a,b", "decision");
         assertTrue(decision.get("contentProblem").getAsString().startsWith("the member name"), decision.toString());
         assertFalse(decision.has("content"));
     }
@@ -43,15 +39,16 @@ final class PlanReportTest {
 
     @Test
     void reportsTheClusterThatAPeerIsForming() {
-        JsonObject report =
-                JsonParser.parseString(report("me").as(OutputFormat.JSON)).getAsJsonObject();
-        JsonObject peer = report.getAsJsonObject("observation")
-                .getAsJsonArray("peers")
-                .get(0)
-                .getAsJsonObject();
+        JsonObject peer =
+                json("me", "observation").getAsJsonArray("peers").get(0).getAsJsonObject();
 
         assertEquals("c1", peer.get("cluster").getAsString());
         assertEquals(2, peer.getAsJsonArray("members").size());
+    }
+
+    private static JsonObject json(String name, String section) {
+        String text = report(name).as(OutputFormat.JSON);
+        return JsonParser.parseString(text).getAsJsonObject().getAsJsonObject(section);
     }
 
     private static PlanReport report(String name) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,20 +19,13 @@ final class ProcessExitTest {
     /** A process with a thread and a shutdown hook that hang for ever. */
     static final class Stuck {
         public static void main(String[] arguments) {
-            new Thread(Stuck::hang).start();
-            Runtime.getRuntime().addShutdownHook(new Thread(Stuck::hang));
+            Runnable hang = new Semaphore(0)::acquireUninterruptibly;
+            new Thread(hang).start();
+            Runtime.getRuntime().addShutdownHook(new Thread(hang));
             if (arguments[0].equals("exit")) {
                 ProcessExit.exit(ExitCode.DONE, Duration.ofMillis(100));
             } else {
                 ProcessExit.after(Duration.ofMillis(100), () -> ProcessExit.halt(Duration.ofMillis(100)));
-            }
-        }
-
-        private static void hang() {
-            try {
-                new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
             }
         }
     }

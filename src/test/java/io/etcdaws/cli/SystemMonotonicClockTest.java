@@ -12,27 +12,17 @@ final class SystemMonotonicClockTest {
     private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
 
     @Test
-    void advancesWithTheCounter() {
+    void advancesWithTheCounterAndReportsTimesByTheMachinesClockAsItIsSetNow() {
         AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 1);
-        SystemMonotonicClock clock = new SystemMonotonicClock(() -> START, nanos::get);
-
-        assertEquals(START, clock.instant());
-        nanos.addAndGet(2_500_000_000L);
-        assertEquals(START.plusMillis(2500), clock.instant());
-    }
-
-    @Test
-    void reportsTimesByTheMachinesClockAsItIsSetNow() {
-        AtomicLong nanos = new AtomicLong();
         AtomicReference<Instant> machine = new AtomicReference<>(START);
         SystemMonotonicClock clock = new SystemMonotonicClock(machine::get, nanos::get);
-        Instant moment = clock.instant();
+        assertEquals(START, clock.instant());
 
-        nanos.addAndGet(60_000_000_000L);
-        machine.set(START.plusSeconds(86_460));
+        nanos.addAndGet(2_500_000_000L);
+        machine.set(START.plusMillis(86_402_500));
 
-        assertEquals(START.plusSeconds(60), clock.instant());
-        assertEquals(START.plusSeconds(86_400), clock.toWallClock(moment));
+        assertEquals(START.plusMillis(2500), clock.instant());
+        assertEquals(START.plusSeconds(86_400), clock.toWallClock(START));
     }
 
     @Test

@@ -1,10 +1,11 @@
 package io.etcdaws.cli;
 
+import static io.etcdaws.Samples.T0;
+import static java.time.Duration.ZERO;
+import static java.util.Optional.empty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.reconcile.Round;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class SystemdNotifierTest {
     private final List<List<String>> told = new ArrayList<>();
     private final Deque<Runnable> work = new ArrayDeque<>();
-    private Optional<String> failure = Optional.empty();
+    private Optional<String> failure = empty();
 
     private final SystemdNotifier notifier =
             new SystemdNotifier(Map.of("NOTIFY_SOCKET", "/run/systemd/notify"), work::add, news -> {
@@ -37,7 +38,7 @@ final class SystemdNotifierTest {
     void retriesTheReadyNotificationAfterTheNextRound() {
         failure = Optional.of("Cannot allocate memory");
         ended("wrote the file", true);
-        failure = Optional.empty();
+        failure = empty();
         ended("wrote the file", true);
         ended("wrote the file", true);
         assertEquals(List.of("--ready", "--status=wrote the file"), told.get(1));
@@ -56,7 +57,7 @@ final class SystemdNotifierTest {
 
     @Test
     void sendsNothingWithoutSystemd() {
-        new SystemdNotifier(Map.of(), work::add, news -> Optional.empty()).ended(round("one", true));
+        new SystemdNotifier(Map.of(), work::add, news -> empty()).ended(round("one", true));
         assertEquals(0, work.size());
     }
 
@@ -72,17 +73,6 @@ final class SystemdNotifierTest {
     }
 
     private static Round round(String result, boolean settled) {
-        return new Round(
-                1,
-                Instant.EPOCH,
-                Duration.ofSeconds(1),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                result,
-                false,
-                settled,
-                false,
-                Duration.ofSeconds(30));
+        return new Round(1, T0, ZERO, empty(), empty(), List.of(), result, false, settled, false, ZERO);
     }
 }
