@@ -10,7 +10,6 @@ import static io.etcdaws.Samples.instance;
 import static io.etcdaws.Samples.member;
 import static io.etcdaws.Samples.serving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -79,16 +78,6 @@ class ObservationDraftTest {
     void aProxyDoesNotAskItself() {
         List<Endpoint> asked = draft(Role.PROXY, Memory.blank()).scanned(group(instance(2)), T0);
         assertEquals(List.of("10.0.0.2"), hosts(asked));
-    }
-
-    @Test
-    void asksMembersOutsideTheGroupOnce() {
-        draft.scanned(GROUP, T0);
-        assertEquals(List.of("10.0.0.3"), hosts(draft.probed(address(1), serving(1, A, C))));
-        assertEquals(List.of(), draft.probed(address(2), serving(1, A, C)));
-        assertFalse(draft.allProbed());
-        draft.probed(address(3), new NotServing());
-        assertTrue(draft.allProbed());
     }
 
     @Test
@@ -212,13 +201,6 @@ class ObservationDraftTest {
     }
 
     @Test
-    void theTimeSinceTheLastLookUpDoesNotCount() {
-        assertEquals(0, secondsGone(0));
-        assertEquals(8, secondsGone(8));
-        assertEquals(8, secondsGone(10));
-    }
-
-    @Test
     void aProofBeginsWhenTheMemberNoLongerServes() {
         round(0, Map.of(), serving(1, A, C), new NotServing(), serving(3, A, C));
         assertEquals(0, secondsGone(30));
@@ -238,13 +220,6 @@ class ObservationDraftTest {
         assertEquals(
                 Sighting.once(Optional.of(detached.id()), InstanceState.RUNNING, false, T0),
                 sightingOfC(0, Map.of(detached.id(), detached)));
-    }
-
-    @Test
-    void theObservationHoldsAllThatWasSeen() {
-        Observation seen = round(0, Map.of(), serving(1, A, C), new NotServing(), new Silent("no answer"));
-        assertEquals(Set.of(address(1), address(2), address(3)), seen.peers().keySet());
-        assertEquals(GROUP, seen.group());
     }
 
     @Test

@@ -106,6 +106,7 @@ class ObserverTest extends ReconcilerFixture {
 
         Sighting notFound = Sighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
         assertEquals(notFound, observed().sightings().get(C.id()));
+        assertEquals(new NotServing(), observed().peers().get(address(3)));
     }
 
     @Test

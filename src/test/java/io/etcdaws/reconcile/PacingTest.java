@@ -13,15 +13,9 @@ import org.junit.jupiter.api.Test;
 class PacingTest {
     private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
     private static final Duration INTERVAL = Duration.ofSeconds(30);
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static ReconcileSettings settings(Mode mode, Duration interval) {
-        return Defaults.RECONCILE
-                .with("mode", mode)
-                .with("timeout", TIMEOUT)
-                .with("interval", interval)
-                .with("refusals", 3)
-                .build();
+        return Defaults.RECONCILE.with("mode", mode).with("interval", interval).build();
     }
 
     private static Pacing pacing(Mode mode, Duration interval) {
@@ -52,22 +46,16 @@ class PacingTest {
 
     @Test
     void aNodeThatHasWaitedForLongAsksLessOften() {
-        Instant late = START.plus(TIMEOUT).plusMillis(1);
+        Instant late = START.plus(Defaults.RECONCILE.build().timeout()).plusMillis(1);
         assertEquals(INTERVAL, pacing.whileWaiting(false, late));
         assertEquals(Duration.ofMillis(100), pacing(Mode.ONCE, INTERVAL).whileWaiting(false, late));
     }
 
     @Test
-    void failuresAreTriedAgainAfterPausesThatGrowUpToAFewIntervals() {
+    void pausesAfterFailuresGrowUpToAFewIntervalsUntilARoundSucceeds() {
         assertEquals(Duration.ofSeconds(2), pacing.afterFailure());
         assertEquals(Duration.ofSeconds(3), pacing.afterFailure());
         assertEquals(INTERVAL.multipliedBy(4), twentieth(pacing::afterFailure));
-    }
-
-    @Test
-    void aSuccessfulRoundResetsTheBackoff() {
-        pacing.afterFailure();
-        pacing.afterFailure();
         pacing.regular();
         assertEquals(Duration.ofSeconds(2), pacing.afterFailure());
     }

@@ -2,6 +2,7 @@ package io.etcdaws.reconcile;
 
 import static io.etcdaws.Samples.A;
 import static io.etcdaws.Samples.B;
+import static io.etcdaws.Samples.T0;
 import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -23,7 +24,6 @@ import io.etcdaws.membership.Reason;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.Sighting;
 import io.etcdaws.reconcile.PeriodicMemory.Progress;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +31,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PeriodicMemoryTest {
-    private static final Instant T0 = Instant.parse("2026-01-01T12:00:00Z");
     private static final Policy POLICY = Samples.policy(Role.MEMBER, true);
     private static final Group ONE = group(instance(1));
     private static final Group TWO = group(instance(1), instance(2));
@@ -64,28 +63,24 @@ class PeriodicMemoryTest {
     }
 
     @Test
-    void doesNotBelieveThatTwoAreLostAtOnce() {
+    void believesThatTwoAreLostAtOnceOnlyIfTheyStayLostForLongEnough() {
         PeriodicMemory memory = believing(THREE).withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY);
         assertEquals(3, memory.believed().size());
         assertEquals(Set.of(SECOND, THIRD), memory.lost().keySet());
         assertEquals(Set.of(SECOND, THIRD), memory.lostBy(ONE));
-    }
+        assertEquals(Map.of(), memory.withGroup(THREE, Map.of(), POLICY).lost(), "the group is whole again");
 
-    @Test
-    void believesItWhenTheyAreTerminated() {
-        PeriodicMemory memory = believing(THREE).withGroup(ONE, reads(InstanceState.TERMINATED, 0), POLICY);
-        assertEquals(1, memory.believed().size());
-        assertEquals(Map.of(), memory.lost());
-    }
-
-    @Test
-    void believesItWhenItWasSeenForLongEnough() {
-        PeriodicMemory memory = believing(THREE)
-                .withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY)
-                .withGroup(ONE, reads(InstanceState.RUNNING, 5), POLICY);
+        memory = memory.withGroup(ONE, reads(InstanceState.RUNNING, 5), POLICY);
         assertEquals(3, memory.believed().size());
         memory = memory.withGroup(ONE, reads(InstanceState.RUNNING, 10), POLICY);
         assertEquals(1, memory.believed().size());
+    }
+
+    @Test
+    void believesThatTwoAreLostAtOnceIfTheyAreTerminated() {
+        PeriodicMemory memory = believing(THREE).withGroup(ONE, reads(InstanceState.TERMINATED, 0), POLICY);
+        assertEquals(1, memory.believed().size());
+        assertEquals(Map.of(), memory.lost());
     }
 
     @Test
@@ -93,14 +88,6 @@ class PeriodicMemoryTest {
         PeriodicMemory memory = believing(THREE).withGroup(ONE, Map.of(), POLICY);
         assertEquals(3, memory.believed().size());
         assertEquals(Set.of(SECOND, THIRD), memory.lost().keySet());
-    }
-
-    @Test
-    void forgetsALossWhenTheGroupIsWholeAgain() {
-        PeriodicMemory memory = believing(THREE)
-                .withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY)
-                .withGroup(THREE, Map.of(), POLICY);
-        assertEquals(Map.of(), memory.lost());
     }
 
     @Test

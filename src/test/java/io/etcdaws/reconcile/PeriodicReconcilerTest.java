@@ -28,6 +28,7 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.InitialCluster.State;
+import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice;
@@ -47,15 +48,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that periodic mode keeps running rounds, even after failures. */
 class PeriodicReconcilerTest extends ReconcilerFixture {
-    private static final Group THREE_MARKED = marked(THREE);
-    private static final Group THIRD_TERMINATED = marked(Samples.group(
-            instance(1),
-            instance(2),
-            Samples.instance("i-0000000c", "10.0.0.3", "InService", InstanceState.TERMINATED)));
+    private static final Group THREE_MARKED = marked(3, instance(1), instance(2), instance(3));
+    private static final Group THIRD_TERMINATED = marked(
+            3, instance(1), instance(2), instance("i-0000000c", "10.0.0.3", "InService", InstanceState.TERMINATED));
 
-    private static Group marked(Group group) {
-        return new Group(
-                group.name(), group.desiredCapacity(), group.instances(), Optional.of(ClusterMark.parse("c1")));
+    private static Group marked(int desired, Instance... instances) {
+        return new Group("etcd", desired, List.of(instances), Optional.of(ClusterMark.parse("c1")));
     }
 
     /** Advances to the next round and answers its scan. */
@@ -127,7 +125,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         etcd.answer(2, serving(2, A, B));
         clock.setMachine(Duration.ofDays(365));
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
-        scanned(marked(PAIR));
+        scanned(marked(2, instance(1), instance(2)));
         assertEquals(1, audits.size());
         Audit audit = audits.get(0);
         assertEquals("2027", audit.at().toString().substring(0, 4));
@@ -452,31 +450,20 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     /** The group with this instance in that lifecycle state. */
     private static Group withSelf(String lifecycle) {
-        Group group = marked(Samples.group(
-                Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING),
-                instance(2),
-                instance(3)));
+        Instance self = instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         // An instance that leaves is not replaced: the group has shrunk.
         int desired = lifecycle.startsWith("Terminating") ? 2 : 3;
-        return new Group(group.name(), desired, group.instances(), group.clusterMark());
+        return marked(desired, self, instance(2), instance(3));
     }
 
     @Test
     void aGroupThatLosesTwoAtOnceIsLookedUpAndNotTrusted() {
         converged();
-        scannedLater(marked(ALONE));
+        scannedLater(marked(1, instance(1)));
         LookUp lookUp = aws.expectMessageClass(LookUp.class);
         assertEquals(2, lookUp.ids().size());
-        lookUp.replyTo()
-                .tell(new LookedUp(
-                        new Found(
-                                Map.of(
-                                        instance(2).id(),
-                                        instance(2),
-                                        instance(3).id(),
-                                        instance(3)),
-                                Map.of()),
-                        Samples.T0));
+        var running = Map.of(instance(2).id(), instance(2), instance(3).id(), instance(3));
+        lookUp.replyTo().tell(new LookedUp(new Found(running, Map.of()), Samples.T0));
         Wait wait = (Wait) last().decision().orElseThrow();
         assertTrue(wait.waitingFor().contains("i-0000000b"), wait.toString());
         changer.expectNoMessage(Duration.ZERO);

@@ -27,13 +27,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the order and timing of the steps in a run. */
 class ReconcilerRoundsTest extends ReconcilerFixture {
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final ChangeOutcome CHANGED = new ChangeOutcome.Changed(List.of(), "added");
 
     private static ChangeOutcome refused(boolean permanent) {
         return new ChangeOutcome.Refused("unhealthy cluster", permanent);
-    }
-
-    private static ChangeOutcome changed() {
-        return new ChangeOutcome.Changed(List.of(), "added");
     }
 
     @Test
@@ -76,7 +73,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         scannedAfter(PAUSES.get(0), half);
         expectPause(PAUSES.get(1));
         scanned(asJoiner());
-        changeEnds(changed());
+        changeEnds(CHANGED);
         scanned(half);
         scannedAfter(PAUSES.get(0), half);
     }
@@ -108,7 +105,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
             changeEnds(refused(false));
             scannedAfter(REFUSAL_DELAY, group);
         }
-        changeEnds(changed());
+        changeEnds(CHANGED);
         scanned(group);
         for (int refusal = 1; refusal < REFUSALS; refusal++) {
             changeEnds(refused(false));
@@ -178,15 +175,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         Apply apply = expectCheckAndChange();
         expectPause(LONG);
         aws.expectNoMessage(Duration.ZERO);
-        apply.replyTo().tell(changed());
+        apply.replyTo().tell(CHANGED);
         scanned(group);
-    }
-
-    @Test
-    void noRoundBeginsWhileTheFileIsWritten() {
-        start(asMember());
-        expectWrite(State.NEW);
-        expectPause(LONG);
-        aws.expectNoMessage(Duration.ZERO);
     }
 }

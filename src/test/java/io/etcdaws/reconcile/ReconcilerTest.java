@@ -67,11 +67,12 @@ class ReconcilerTest extends ReconcilerFixture {
         assertEnded(ExitCode.DONE, "wrote");
     }
 
-    @Test
-    void isDoneIfTheFileIsUpToDate() {
+    @ParameterizedTest
+    @CsvSource({"UNCHANGED, DONE", "FAILED, PEERS_FILE"})
+    void endsWithTheResultOfTheWriter(PeersFileWriter.Status status, ExitCode exitCode) {
         start(asMember());
-        expectWrite(State.NEW).replyTo().tell(UNCHANGED);
-        assertEnded(ExitCode.DONE, UNCHANGED.message());
+        expectWrite(State.NEW).replyTo().tell(new PeersFileWriter.Result(status, "it is " + status));
+        assertEnded(exitCode, "it is " + status);
     }
 
     @Test
@@ -81,13 +82,6 @@ class ReconcilerTest extends ReconcilerFixture {
         start(alone());
         assertEnded(ExitCode.DONE, "does not need to change");
         writer.expectNoMessage(Duration.ZERO);
-    }
-
-    @Test
-    void endsIfTheFileCannotBeWritten() {
-        start(asMember());
-        expectWrite(State.NEW).replyTo().tell(DISK_FULL);
-        assertEnded(ExitCode.PEERS_FILE, "the disk is full");
     }
 
     @Test
@@ -304,10 +298,10 @@ class ReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void endsOnceIfTheTimeIsUpBeforeAnAnswer() {
+    void beginsNoRoundWhileTheFileIsWrittenAndEndsOnceIfTheTimeIsUp() {
         ActorRef<Reconciler.Command> reconciler = start(asMember());
         PeersFileWriter.Write write = expectWrite(State.NEW);
-        pass(TIMEOUT);
+        expectPause(TIMEOUT);
         writer.expectTerminated(reconciler);
         write.replyTo().tell(WRITTEN);
         assertEnded(ExitCode.TIMED_OUT, "writing the peers file");
