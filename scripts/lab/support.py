@@ -14,7 +14,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 SCRIPTS = ROOT / "scripts"
 LAUNCHER = SCRIPTS / "etcd-aws"
-JAR = Path(os.environ.get("DEPLOY_JAR", ROOT / "target/etcd-aws.jar"))
+JAR = ROOT / "target/etcd-aws.jar"
 # Java 25 with a class archive starts fastest. All suites share one archive.
 ARCHIVE = ROOT / "target/etcd-aws.archive"
 LAUNCHER_SETTINGS = {"JVM_JAR": str(JAR), "JVM_ARCHIVE": str(ARCHIVE), "JVM_SETTINGS": "/dev/null", "ETCD_AWS_JAVA_HOME": os.environ.get("JAVA_25", "")}
