@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from server import Aws, listen, serve
+from server import Aws, aws_cli_settings, listen, serve
 from support import PATIENCE_SECONDS, run, wait_until, write
 
 AWS_ADDRESS, AWS_PORT = "169.254.169.253", 8000
@@ -75,9 +75,7 @@ class Cloud:
 
     def aws_cli(self, command: str) -> str:
         """Runs a command line of the AWS CLI against this AWS."""
-        settings = [f"AWS_ENDPOINT_URL={AWS_URL}", "AWS_DEFAULT_REGION=us-east-1", "AWS_PAGER="]
-        keys = ["AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test"]
-        return run("ip", "netns", "exec", self.aws_namespace, "env", *settings, *keys, "bash", "-ec", command)
+        return run("ip", "netns", "exec", self.aws_namespace, "bash", "-ec", command, **aws_cli_settings(AWS_URL))
 
     def boot(self, *instances: dict[str, Any]) -> list[Machine]:
         """Makes the machines of these instances, and boots them at the same time."""

@@ -60,6 +60,11 @@ class Aws:
         return forward(request, next(each["metadata"] for each in self.instances if each["address"] == request.remote_addr))
 
 
+def aws_cli_settings(url: str) -> dict[str, str]:
+    """The variables that point the AWS CLI at an emulated AWS."""
+    return {"AWS_ENDPOINT_URL": url, "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test"}
+
+
 def service_of(request: Request) -> str:
     return "".join(re.findall(r"/([^/]+)/aws4_request", request.headers.get("Authorization", "")))
 

@@ -1,4 +1,4 @@
-"""What all tests in Python share. It needs only the standard library. test-deploy runs the tests and sets their variables."""
+"""Helpers for all Python tests. They require only the standard library. test-deploy runs the tests and sets their variables."""
 
 import contextlib
 import hashlib

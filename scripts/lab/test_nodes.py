@@ -247,7 +247,7 @@ class RunbooksTest(SecureNodes):
 
     def test_2_etcdIsUpgradedOneMinorVersionAtATimeWhileClientsWrite(self) -> None:
         befores = {"ETCD_35": block("Upgrade etcd", "SNAPSHOT_COUNT=10"), "ETCD_36": block("Upgrade etcd", "SNAPSHOT_COUNT=\n"), "ETCD_37": ":"}
-        writer = self.write_all_the_time(self.nodes[0])
+        writer = self.start_writers(self.nodes[0])
         for variable, before in befores.items():
             for node in self.nodes:
                 self.run_block(node, before)
@@ -295,7 +295,7 @@ class RunbooksTest(SecureNodes):
             self.assertIn(refusal, other.try_run("bash", "-c", command), command)
         self.assertEqual(len(self.nodes), len(self.members(node)))
 
-    def write_all_the_time(self, node: Machine) -> subprocess.Popen[str]:
+    def start_writers(self, node: Machine) -> subprocess.Popen[str]:
         """Starts three clients with separate keys. Each reconnects for every write and prints the time of each success."""
         endpoints = ",".join(f"https://{member.address}:2379" for member in self.nodes)
         loop = 'while [[ ! -e /root/enough ]]; do etcdctl put writes/$BASHPID/$EPOCHREALTIME "" >/dev/null && echo $EPOCHREALTIME; sleep 1; done'
@@ -317,7 +317,7 @@ class RunbooksTest(SecureNodes):
         return node.run("sh", "-c", f"openssl s_client -connect {node.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -issuer")
 
     def test_3_aNewAuthorityReplacesTheOldOneWhileClientsWrite(self) -> None:
-        writer = self.write_all_the_time(self.nodes[1])
+        writer = self.start_writers(self.nodes[1])
         rotate = block("Rotate certificates", "rotate")
         old = self.signer(self.nodes[0])
         leaked = self.nodes[0].run("cat", "/etc/etcd-aws/pki/token").strip()
@@ -352,7 +352,7 @@ class RunbooksTest(SecureNodes):
         cluster = f"{self.etcdctl(self.nodes[0], 'member', 'list')['header']['cluster_id']:x}"
         self.assertEqual(cluster, self.mark().split()[0])
 
-    def test_4_quorumThatIsLostPermanentlyIsRestoredFromTheMemberThatIsLeft(self) -> None:
+    def test_4_aLostQuorumIsRestoredFromTheSurvivingMember(self) -> None:
         survivor, *lost = self.nodes
         self.replace(*lost)
         wait_until(lambda: not self.is_healthy(survivor), "quorum is lost")
@@ -412,8 +412,9 @@ class PeriodicTest(SecureNodes):
     def lifecycle(self, machine: Machine) -> str:
         return self.cloud.aws.ask(f"lifecycle {machine.instance}")
 
-    def launch(self) -> Machine:
+    def add_node(self) -> Machine:
         (fresh,) = self.cloud.boot(self.cloud.aws.launch())
+        self.nodes.append(fresh)
         return fresh
 
     def test_1_threeMachinesFormAClusterAndThePeriodicModeIsReady(self) -> None:
@@ -470,7 +471,7 @@ class PeriodicTest(SecureNodes):
         for node in self.nodes:
             wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), f"all is well on {node.instance}")
 
-    def test_2_aMachineThatIsNoMemberGetsTheEndpointsAndAGatewayThatFollowTheMembers(self) -> None:
+    def test_2_aProxyGetsTheEndpointsOfTheMembersAndAGateway(self) -> None:
         (proxy,) = self.cloud.boot(self.cloud.aws.launch(f"outsider {SUBNET}.250"))
         self.prepare(proxy)
         proxy.run(*self.install_command(role="proxy"))
@@ -487,7 +488,7 @@ class PeriodicTest(SecureNodes):
         told = self.run_block(self.nodes[0], commands)
         for found in ("ok    metadata: ", "FAIL  snapshots: ", "Active: active (running)", "rule:     continue-as-member", "IS LEARNER", "RAFT TERM"):
             self.assertIn(found, told)
-        self.assertNotIn("proves nothing", told)  # the plan looks at the data directory that the unit names
+        self.assertNotIn("proves nothing", told)  # plan reads the data directory that the unit names
 
     def test_3_aRebootedMachineComesBackAsTheSameMemberAlsoIfAwsDoesNotAnswer(self) -> None:
         before = self.members(self.nodes[0])
@@ -528,8 +529,7 @@ class PeriodicTest(SecureNodes):
         self.cloud.aws_cli(f"INSTANCE={lost.instance}\n{terminate}")
         self.assertEqual("Terminating:Wait", self.lifecycle(lost))
         self.cloud.aws.ask(f"remove {lost.instance}")  # nobody extends its hook, so it expires
-        fresh = self.launch()
-        self.nodes.append(fresh)
+        fresh = self.add_node()
         self.install(fresh)
         self.await_healthy()
         wait_until(lambda: self.lifecycle(fresh) == "InService", "the launch hook is completed")
@@ -542,8 +542,7 @@ class PeriodicTest(SecureNodes):
         leaving = self.nodes.pop(0)
         self.cloud.disks = self.cloud.rootfs  # only the operating system and Java
         self.cloud.aws.ask(f"retire {leaving.instance}")
-        fresh = self.launch()
-        self.nodes.append(fresh)
+        fresh = self.add_node()
         disk = self.attach_blank_disk(fresh)
         # At its low priority, this unit would get no CPU while other tests run.
         fresh.write("[Service]\nNice=0\n", "/usr/local/lib/systemd/system/etcd-aws-archive.service.d/quicker.conf")

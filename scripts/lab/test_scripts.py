@@ -18,7 +18,7 @@ from botocore.credentials import Credentials
 from werkzeug import Request, Response
 
 import runbooks
-from server import MOTO, listen, serve
+from server import MOTO, aws_cli_settings, listen, serve
 from support import ROOT, SCRIPTS, DirectoryTest, etcd_command, run, running, sha256, wait_until, write
 from test_templates import SUM, Rendering, Template
 
@@ -27,8 +27,6 @@ PUBLIC = (
     "setup", "package", "etcd-aws", "endpoints", "deploy", "destroy", "iam-policy",
     "systemd/etcd-aws-metrics", "systemd/aws-request", "systemd/etcd-aws-audit", "systemd/etcd-aws-certificates",
 )  # fmt: skip
-
-
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
 
@@ -47,11 +45,8 @@ class HelpTest(unittest.TestCase):
 class EndpointsTest(DirectoryTest):
     def setUp(self) -> None:
         super().setUp()
-        self.file = self.directory / "etcd-peers"
-        self.file.write_text(
-            "ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-2\n"
-            'ETCD_INITIAL_CLUSTER="i-1=https://10.0.0.1:2380,i-2=https://[fd00::2]:2380"\n'
-        )
+        members = 'ETCD_INITIAL_CLUSTER="i-1=https://10.0.0.1:2380,i-2=https://[fd00::2]:2380"'
+        self.file = write(self.directory / "etcd-peers", f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-2\n{members}\n")
 
     def endpoints(self, *arguments: str) -> str:
         return run(SCRIPTS / "endpoints", "--file", self.file, *arguments)
@@ -110,15 +105,15 @@ class SetupTest(DirectoryTest):
     """Tests functions of setup, with stubs for the commands that they call."""
 
     def call(self, commands: str, code: int = 0) -> str:
-        return run("bash", "-c", f". {SCRIPTS}/setup\n{commands}", code=code)
+        return run("bash", "-c", f". {SCRIPTS}/setup\nwork=$(mktemp -d -p {self.directory})\n{commands}", code=code)
 
     def test_onlyADiskOfZerosIsBlank(self) -> None:
         disk = f"{self.directory}/disk"
         for change, blank in (
             ("true", "blank\n"),
             (f"mkfs.ext4 -q {disk}", ""),
-            (f"printf '\\x55\\xaa' | dd of={disk} bs=1 seek=510 conv=notrunc status=none", ""),  # no partitions in a table
-            (f"echo what no tool knows | dd of={disk} seek=8 conv=notrunc status=none", ""),
+            (f"printf '\\x55\\xaa' | dd of={disk} bs=1 seek=510 conv=notrunc status=none", ""),  # an empty partition table
+            (f"echo unknown content | dd of={disk} seek=8 conv=notrunc status=none", ""),
             (f"rm {disk}", ""),
         ):
             Path(disk).write_bytes(bytes(8 << 20))
@@ -128,28 +123,28 @@ class SetupTest(DirectoryTest):
         for machine, code in ((AMD64, 0), (ARM64, 1)):
             release = archive(self.directory / "etcd.tar.gz", "etcd-linux/etcd", elf(machine))
             checksum = sha256(release)
-            commands = f"work=$(mktemp -d -p {self.directory}) etcd={release} etcd_sha256={checksum} PATH={self.directory}:$PATH\nfetch_etcd"
+            commands = f"etcd={release} etcd_sha256={checksum}\nfetch_etcd"
             said = self.call(f"processor_of() {{ if [[ $1 == /bin/sh ]]; then echo ' 3e 00'; else od -An -tx1 -j18 -N2 $1; fi; }}\n{commands}", code=code)
             self.assertEqual(code == 1, "does not match this machine's architecture" in said)
         self.assertIn("nothing of it was installed", self.call(commands.replace(checksum, SUM), code=1))
         main = (SCRIPTS / "setup").read_text().split("\nmain() {")[1]
         self.assertRegex(main, r"(?s)\n    fetch_etcd\n.*mount_data")
 
-    def test_aVersionOfEtcdIsItsReleaseForThisProcessorWithTheSumThatWasPublished(self) -> None:
+    def test_anEtcdVersionIsDownloadedForThisProcessorAndCheckedWithThePublishedChecksum(self) -> None:
         name = "etcd-v3.6.17-linux-arm64.tar.gz"
         release = archive(self.directory / name, "etcd-linux/etcd", elf(ARM64))
         (self.directory / "SHA256SUMS").write_text(f"{'0' * 64}  other.tar.gz\n{sha256(release)}  {name}\n")
         fetch = 'uname() { echo aarch64; }; processor_of() { :; }; curl() { echo "${@: -1}"; cp "%s/$(basename "${@: -1}")" "${@: -2:1}"; }\n' % self.directory
-        said = self.call(f"{fetch}work=$(mktemp -d -p {self.directory})\nparse --etcd 3.6.17\nfetch_etcd")
+        said = self.call(f"{fetch}parse --etcd 3.6.17\nfetch_etcd")
         self.assertIn(f"https://github.com/etcd-io/etcd/releases/download/v3.6.17/{name}\n", said)
         self.assertIn("--etcd requires a version, or", run(SCRIPTS / "setup", "--etcd", "etcd.tar.gz", code=2))
 
     def install_agent(self, curl: str) -> str:
-        stand_ins = "systemctl() { return 1; }; dpkg() { echo arm64; }; apt-get() { echo apt-get $*; }; curl() { %s; }\n" % curl
+        stubs = "systemctl() { return 1; }; dpkg() { echo arm64; }; apt-get() { echo apt-get $*; }; curl() { %s; }\n" % curl
         request = "AWS_REQUEST=aws_request; aws_request() { case $2 in placement/region) echo eu-west-1 ;; *) echo amazonaws.com ;; esac; }\n"
-        return self.call(f"{stand_ins}{request}work=$(mktemp -d) session_manager=yes\ninstall_agent; echo goes on; rm -r $work")
+        return self.call(f"{stubs}{request}session_manager=yes\ninstall_agent; echo goes on")
 
-    def test_aMachineWithoutTheAgentOfSessionManagerGetsItAndWorksWithoutItIfThatFails(self) -> None:
+    def test_theSessionManagerAgentIsInstalledAndAFailureDoesNotStopSetup(self) -> None:
         said = self.install_agent("echo $*")
         self.assertIn("https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_arm64/amazon-ssm-agent.deb", said)
         self.assertRegex(said, "apt-get .* install /.*/amazon-ssm-agent.deb")
@@ -163,7 +158,7 @@ class SetupTest(DirectoryTest):
         command = 'aws_request() { if [[ $1 == metadata ]]; then echo i-1; else printf %s "$ANSWER"; return 22; fi; }\n'
         return self.call(f"AWS_REQUEST=aws_request ANSWER={shlex.quote(answer)}; {command}signal=etcd/Group\ntell_stack SUCCESS", code=code)
 
-    def test_aSignalThatNobodyWaitsForDoesNotMatterButOneThatIsNotAllowedDoes(self) -> None:
+    def test_anUnexpectedSignalIsHarmlessButADeniedOneFails(self) -> None:
         self.assertIn("is not waiting for a signal", self.tell_stack("ValidationError", code=0))
         denied = self.tell_stack("AccessDenied", code=1)
         self.assertIn("cannot signal CloudFormation (cloudformation:SignalResource): <ErrorResponse><Code>AccessDenied</Code>", denied)
@@ -185,9 +180,9 @@ class CertificatesTest(DirectoryTest):
         super().setUp()
         (self.directory / "authority.pem").write_text(run(CERTIFICATES, "authority"))
         script = CERTIFICATES.read_text().replace("/etc/etcd-aws", str(self.directory)).replace("/var/lib/etcd", str(self.directory))
-        stand_ins = """install() { mkdir -p "${@: -1}"; }; chown() { :; }; own_address() { echo 10.0.0.1; }
+        stubs = """install() { mkdir -p "${@: -1}"; }; chown() { :; }; own_address() { echo 10.0.0.1; }
             date() { if [[ $1 == +%s ]]; then echo $(($(command date +%s) + ${DAYS:-0} * 86400)); else command date "$@"; fi; }\n"""
-        (self.directory / "certificates").write_text(script + stand_ins)
+        (self.directory / "certificates").write_text(script + stubs)
 
     def call(self, commands: str, code: int = 0, **environment: str) -> str:
         return run("bash", "-ec", f". {self.directory}/certificates\n{commands}", code=code, **environment)
@@ -246,7 +241,7 @@ class CertificatesTest(DirectoryTest):
         (self.directory / "member").rmdir()
         self.assertIn("ca.pem", self.renew().split())  # the node was off, or is new
 
-    def test_aClientsCertificateIsNeitherThatOfAMemberNorDoesItSign(self) -> None:
+    def test_aClientCertificateCannotActAsAMemberOrSign(self) -> None:
         self.renew()
         client = write(self.directory / "client.pem", run(CERTIFICATES, "client", "kube", "--authority", self.directory / "authority.pem"))
         verify = ["openssl", "verify", "-purpose", "sslclient", "-CAfile"]
@@ -257,7 +252,7 @@ class CertificatesTest(DirectoryTest):
         (self.directory / "signed.pem").write_text(self.call(signed))
         run(*verify, self.directory / "pki/client-ca.pem", "-untrusted", client, self.directory / "signed.pem", code=2)
 
-    def test_ofTwoThatReplaceTheSameVersionTheFirstSucceeds(self) -> None:
+    def test_theFirstOfTwoConcurrentWritesOfASecretWins(self) -> None:
         # A Secrets Manager stub with one versioned secret, which is empty at first.
         secret = self.directory / "secret"
         self.stub("aws-request", r"""request=${@: -1}; request=$(<${request#@}) secret=${0%/*}/secret
@@ -307,7 +302,7 @@ class CertificatesTest(DirectoryTest):
         run(*client, "put", "greeting", "hello again")
         run(*client, "put", "etcd-aws/membership-lock", "for ever", code=1)
 
-    def test_aNameIsNoAddressAndNothingElse(self) -> None:
+    def test_invalidTlsOptionsAreRefused(self) -> None:
         authority = ("--tls-authority", "/authority.pem")
         for name in ("10.0.0.1", "etcd.internal.", "*.internal", "etcd,DNS:other", "-x", "a" * 64, ".".join(["a" * 60] * 5)):
             self.assertIn(f"--tls-name must be a DNS name such as etcd.example.internal, not {name}\n", run(SCRIPTS / "setup", *authority, "--tls-name", name, code=2))
@@ -425,10 +420,7 @@ class StackTest(DirectoryTest):
 
     def setUp(self) -> None:
         run("curl", "-fsS", "-X", "POST", f"{self.moto}/moto-api/reset")
-        self.environment = {
-            "AWS_ENDPOINT_URL": self.moto, "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "",
-            "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
-        }  # fmt: skip
+        self.environment = aws_cli_settings(self.moto)
         super().setUp()
         # The wrapper records all calls. It skips termination protection, which moto does not support. A file in `answers`
         # runs instead of any call that contains its name.
@@ -444,21 +436,23 @@ class StackTest(DirectoryTest):
         self.downloads.mkdir()
         self.stub("curl", f'while [[ $1 != -o ]]; do shift; done\necho "download $3" >>{self.calls}\ncp {self.downloads}/"${{3##*/}}" "$2"')
         self.environment["PATH"] = f"{self.directory}:{os.environ['PATH']}"
-        self.template = self.directory / "template.yaml"
-        # A minimal template is enough to test the scripts. moto supports neither Fn::Cidr nor conditions in policies.
-        self.template.write_text(
-            "Parameters:\n  Size: {Type: String, Default: '10.9.0.0/16'}\n"
-            "Resources:\n  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: !Ref Size}}\nOutputs:\n  Id: {Value: !Ref Vpc}\n"
-        )
+        self.template = self.small_template("template")
+
+    def small_template(self, name: str, *required: str, **defaults: str) -> Path:
+        """Writes a template with these parameters and one resource. That is enough to test the scripts, and moto supports it."""
+        parameters = {key: {"Type": "String"} for key in required}
+        parameters |= {key: {"Type": "String", "Default": value} for key, value in ({"Size": "1"} | defaults).items()}
+        resources = {"Vpc": {"Type": "AWS::EC2::VPC", "Properties": {"CidrBlock": "10.9.0.0/16"}}}
+        outputs = {"Id": {"Value": {"Ref": "Vpc"}}}
+        return write(self.directory / f"{name}.yaml", yaml.safe_dump({"Parameters": parameters, "Resources": resources, "Outputs": outputs}))
 
     def script(self, *arguments: str | Path, code: int = 0, text: str = "") -> str:
         return run(SCRIPTS / arguments[0], *arguments[1:], code=code, text=text, **self.environment)
 
     def status(self) -> str:
-        answer = run("aws", "cloudformation", "list-stacks", "--query", "StackSummaries[].StackStatus", "--output", "text", **self.environment)
-        return answer.strip()
+        return " ".join(self.aws("cloudformation", "list-stacks", "--query", "StackSummaries[].StackStatus"))
 
-    def test_aStackIsMadeOnlyAfterItsChangesWereShownAndConfirmed(self) -> None:
+    def test_aStackIsCreatedOnlyAfterItsChangesWereShownAndConfirmed(self) -> None:
         said = self.script("deploy", "stack", "other", self.template, code=1, text="no\n")
         self.assertIn("AWS::EC2::VPC", said)
         self.assertIn("nothing was changed", said)
@@ -471,12 +465,11 @@ class StackTest(DirectoryTest):
         self.assertNotIn("--include-nested-stacks", self.calls.read_text())
 
     def test_aTemplateThatWouldDeleteTheGroupIsRefused(self) -> None:
-        group = self.directory / "group.yaml"
-        group.write_text(
-            "Resources:\n  Configuration: {Type: AWS::AutoScaling::LaunchConfiguration, Properties: {ImageId: ami-760aaa0f, InstanceType: t3.micro}}\n"
-            "  Group: {Type: AWS::AutoScaling::AutoScalingGroup, Properties: {MinSize: '0', MaxSize: '0', AvailabilityZones: [us-east-1a],"
-            " LaunchConfigurationName: !Ref Configuration}}\n"
-        )
+        group = write(self.directory / "group.yaml", """Resources:
+            Configuration: {Type: AWS::AutoScaling::LaunchConfiguration, Properties: {ImageId: ami-760aaa0f, InstanceType: t3.micro}}
+            Group:
+              Type: AWS::AutoScaling::AutoScalingGroup
+              Properties: {MinSize: '0', MaxSize: '0', AvailabilityZones: [us-east-1a], LaunchConfigurationName: !Ref Configuration}""")
         self.script("deploy", "stack", "try", group, "--yes")
         self.assertIn("would delete the auto scaling group", self.script("deploy", "stack", "try", self.template, "--yes", code=1))
         self.assertEqual("CREATE_COMPLETE", self.status())
@@ -485,19 +478,27 @@ class StackTest(DirectoryTest):
         """Runs these commands instead of the next matching AWS CLI call."""
         (self.answers / call).write_text(f'rm "$answer"\n{commands}\n')
 
-    def test_aStackIsWaitedForLongerThanTheCliDoes(self) -> None:
-        for script, waiter, arguments, text in (
-            ("deploy", "stack-create-complete", ["stack", "try", self.template, "--yes"], ""),
-            ("destroy", "stack-delete-complete", ["try"], "try\n"),
-        ):
-            self.answer_once(waiter, f"echo 'rm $answer; echo ANY_IN_PROGRESS; exit' >{self.answers}/describe-stacks; exit 255")
-            self.script(script, *arguments, text=text)
-            self.assertEqual(2, self.calls.read_text().count(f"wait {waiter}"), script)
-        self.assertEqual("DELETE_COMPLETE", self.status())
+    def expire_waiter(self, waiter: str) -> None:
+        """Lets the CLI's waiter time out once while the stack is still changing."""
+        self.answer_once(waiter, f"echo 'rm $answer; echo ANY_IN_PROGRESS; exit' >{self.answers}/describe-stacks; exit 255")
 
-    def test_theTemplatesAreReadFromWhereTheBucketIs(self) -> None:
+    def test_aStackIsDeletedOnlyWhenItsNameWasTypedAndBothScriptsWaitLongerThanTheCli(self) -> None:
+        self.expire_waiter("stack-create-complete")
+        self.script("deploy", "stack", "try", self.template, "--yes")
+        self.assertIn("nothing was deleted", self.script("destroy", "try", code=1, text="yes\n"))
+        self.assertEqual("CREATE_COMPLETE", self.status())
+        self.expire_waiter("stack-delete-complete")
+        self.assertIn("deleted try", self.script("destroy", "try", text="try\n"))
+        self.assertEqual("DELETE_COMPLETE", self.status())
+        self.assertIn("--stack-name try --no-enable-termination-protection", self.calls.read_text())
+        self.assertEqual(["create", "create", "delete", "delete"], re.findall(r"wait stack-(\w+)-complete", self.calls.read_text()))
+
+    def create_buckets(self) -> None:
         self.aws("s3api", "create-bucket", "--bucket", "elsewhere", "--create-bucket-configuration", "LocationConstraint=eu-west-1")
         self.aws("s3api", "create-bucket", "--bucket", "here")
+
+    def test_theTemplatesAreReadFromTheRegionOfTheBucket(self) -> None:
+        self.create_buckets()
         for bucket, host in (("elsewhere", "elsewhere.s3.eu-west-1.amazonaws.com"), ("here", "here.s3.us-east-1.amazonaws.com")):
             self.script("deploy", "stack", bucket, self.template, "--upload", f"s3://{bucket}/a", "--yes")
             self.assertIn(f"--template-url https://{host}/a/templates/template.yaml ", self.calls.read_text())
@@ -513,27 +514,18 @@ class StackTest(DirectoryTest):
         self.assertIn("BackedUp 0\nCertificateDays 20\n", run(SCRIPTS / "systemd/etcd-aws-metrics", "--print", **self.environment, **nobody))
 
     def test_auditLinesAreSentAsTheyAreLogged(self) -> None:
-        region = {"AWS_REGION": "us-east-1"}
         for call in (["create-log-group"], ["create-log-stream", "--log-stream-name", "audit"]):
             run("aws", "logs", *call, "--log-group-name", "/etcd-aws/etcd", **self.environment)
         lines = ['audit {"at":"2026-12-17","why":"it \\\\ ended"}', 'audit {"at":"2026-12-18","members":["ü"]}']
         entries = [{"MESSAGE": line, "__CURSOR": f"s={number}", "__REALTIME_TIMESTAMP": f"{time.time_ns() // 1000}"} for number, line in enumerate(lines)]
         self.stub("journalctl", "echo journalctl $* >>%s\ncat <<'END'\n%s\nEND\n" % (self.calls, "\n".join(json.dumps(entry, ensure_ascii=False) for entry in entries)))
         (self.directory / "curl").unlink()
-        state = {"ETCD_AWS_AUDIT_LOG": "/etcd-aws/etcd", "STATE_DIRECTORY": self.directory}
-        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **region, **state)
+        settings = {"AWS_REGION": "us-east-1", "ETCD_AWS_AUDIT_LOG": "/etcd-aws/etcd", "STATE_DIRECTORY": self.directory}
+        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **settings)
         events = self.aws("logs", "get-log-events", "--log-group-name", "/etcd-aws/etcd", "--log-stream-name", "audit")["events"]
         self.assertEqual(lines, [event["message"] for event in events])
-        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **region, **state)
+        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **settings)
         self.assertIn("--after-cursor=s=1", self.calls.read_text())
-
-    def test_aStackIsDeletedOnlyWhenItsNameWasTyped(self) -> None:
-        self.script("deploy", "stack", "try", self.template, "--yes")
-        self.assertIn("nothing was deleted", self.script("destroy", "try", code=1, text="yes\n"))
-        self.assertEqual("CREATE_COMPLETE", self.status())
-        self.assertIn("deleted try", self.script("destroy", "try", text="try\n"))
-        self.assertEqual("DELETE_COMPLETE", self.status())
-        self.assertIn("--stack-name try --no-enable-termination-protection", self.calls.read_text())
 
     def aws(self, *arguments: str) -> Any:
         return json.loads(run("aws", *arguments, "--output", "json", **self.environment))
@@ -561,19 +553,17 @@ class StackTest(DirectoryTest):
         return [entry["Key"] for entry in self.aws("s3api", "list-objects-v2", "--bucket", bucket).get("Contents", [])]
 
     def etcd_template(self) -> Path:
-        """A template with parameters like those of etcd-peers.yaml, and a resource that moto supports."""
-        names = {"BundleUrl": "", "BundleSha256": "", "EtcdUrl": "", "EtcdSha256": "", "Architecture": "\n    Default: amd64"}
-        parameters = "".join(f"  {name}:\n    Type: String{default}\n" for name, default in names.items())
-        template = self.directory / "etcd.yaml"
-        template.write_text(f"Parameters:\n{parameters}Resources:\n  Vpc: {{Type: AWS::EC2::VPC, Properties: {{CidrBlock: 10.9.0.0/16}}}}\n")
-        return template
+        """A template with parameters like those of etcd-peers.yaml."""
+        return self.small_template("etcd", "BundleUrl", "BundleSha256", "EtcdUrl", "EtcdSha256", Architecture="amd64", InstanceType="")
 
-    def test_nodesFindEtcdAndTheBundleInTheBucket(self) -> None:
-        self.aws("s3api", "create-bucket", "--bucket", "here")
+    def test_nodesFindEtcdAndTheBundleInABucketOfTheirRegion(self) -> None:
+        self.create_buckets()
         checksum = self.release("etcd-v3.6.17-linux-amd64.tar.gz")
         bundle = archive(self.directory / "b.tar.gz", "etcd-aws/LICENSE", b"")
         create = ["deploy", "stack", "etcd", self.etcd_template(), "--yes"]
         self.assertIn("nodes install from your bucket: add --upload", self.script(*create, code=2))
+        self.assertIn("a new node must not depend on another region", self.script(*create, "--upload", "s3://elsewhere/a", "--bundle", bundle, code=1))
+        self.assertEqual([], self.objects("elsewhere"))
         self.script(*create, "--upload", "s3://here/a", "--bundle", bundle)
         told = self.given("etcd")
         self.assertEqual((f"s3://here/a/etcd-{checksum}.tar.gz", checksum), (told["EtcdUrl"], told["EtcdSha256"]))
@@ -589,12 +579,7 @@ class StackTest(DirectoryTest):
         self.assertEqual(told | {"BundleSha256": SUM}, self.given("etcd"))
 
     def test_theNewestImageIsLookedUpOnceAndThenOnlyIfAskedFor(self) -> None:
-        template = self.directory / "image.yaml"
-        template.write_text(
-            "Parameters:\n  Size:\n    Type: String\n    Default: 1\n  ImageId:\n    Type: String\n  Architecture:\n    Type: String\n    Default: arm64\n"
-            "Resources:\n  Vpc: {Type: AWS::EC2::VPC, Properties: {CidrBlock: 10.9.0.0/16, Tags: [{Key: Image, Value: !Ref ImageId}]}}\n"
-        )
-        deploy = ["deploy", "stack", "etcd", template, "--yes"]
+        deploy = ["deploy", "stack", "etcd", self.small_template("image", "ImageId", Architecture="arm64"), "--yes"]
         (self.answers / "describe-images").write_text("printf 'arm64\\t/dev/xvda\\n'\nexit\n")
         for options, name, image in (
             ([], "/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-default-arm64", "ami-1"),
@@ -610,12 +595,10 @@ class StackTest(DirectoryTest):
         self.assertIn("ami-2 is arm64 with the root device /dev/xvda, and nodes need amd64", said)
 
     def test_aWrongArchitectureIsRefusedBeforeAnythingIsCreated(self) -> None:
-        template = self.etcd_template()
-        template.write_text(template.read_text().replace("Parameters:\n", "Parameters:\n  InstanceType:\n    Type: String\n    Default: ''\n"))
         self.release("amd64.tar.gz")
         self.release("arm64.tar.gz", ARM64)
         java = archive(self.directory / "arm.tar.gz", "etcd-aws/java/bin/java", elf(ARM64))
-        deploy = ["deploy", "stack", "etcd", template, "--yes", "--upload", "s3://none/a"]
+        deploy = ["deploy", "stack", "etcd", self.etcd_template(), "--yes", "--upload", "s3://none/a"]
         fits = ["--parameter", "EtcdUrl=https://example.com/amd64.tar.gz"]
         (self.answers / "describe-instance-types").write_text("echo arm64\nexit\n")
         for options, message in (
@@ -626,14 +609,6 @@ class StackTest(DirectoryTest):
         ):
             self.assertIn(message, self.script(*deploy, *options, code=1))
         self.assertNotRegex(self.calls.read_text(), "s3 cp|create-")
-
-    def test_aBucketInAnotherRegionIsRefusedForWhatNodesInstall(self) -> None:
-        self.aws("s3api", "create-bucket", "--bucket", "elsewhere", "--create-bucket-configuration", "LocationConstraint=eu-west-1")
-        self.release("etcd-v3.6.17-linux-amd64.tar.gz")
-        bundle = archive(self.directory / "b.tar.gz", "etcd-aws/LICENSE", b"")
-        said = self.script("deploy", "stack", "etcd", self.etcd_template(), "--upload", "s3://elsewhere/a", "--bundle", bundle, "--yes", code=1)
-        self.assertIn("a new node must not depend on another region", said)
-        self.assertEqual([], self.objects("elsewhere"))
 
     def group(self) -> Any:
         return self.aws("autoscaling", "describe-auto-scaling-groups", "--auto-scaling-group-names", "etcd")["AutoScalingGroups"][0]
