@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
-import io.etcdaws.sandbox.Command.Verb;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,20 +15,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The commands that are due: first those from the terminal and the web page, then those of a script or a story. */
 final class CommandQueue {
-    private final Queue<Command> typed = new ConcurrentLinkedQueue<>();
-    private final Queue<Command> script = new ArrayDeque<>();
+    private final Queue<SandboxCommand> typed = new ConcurrentLinkedQueue<>();
+    private final Queue<SandboxCommand> script = new ArrayDeque<>();
     private final Reporter reporter;
     private final boolean interactive;
-    private Optional<Wait> waiting = Optional.empty();
+    private Optional<ScriptWait> waiting = Optional.empty();
     private Instant since = Instant.EPOCH;
 
     /** With a script file, nobody can type, and the sandbox ends with the script. */
-    CommandQueue(Reporter reporter, Optional<List<Command>> file) {
+    CommandQueue(Reporter reporter, Optional<List<SandboxCommand>> file) {
         this.reporter = reporter;
         this.interactive = file.isEmpty();
         if (file.isPresent()) {
             script.addAll(file.get());
-            script.add(Command.QUIT);
+            script.add(SandboxCommand.QUIT);
         }
     }
 
@@ -42,7 +42,7 @@ final class CommandQueue {
             if (failure != null) {
                 reporter.refuse("cannot read the keyboard: " + failure.getMessage());
             } else if (reporter.terminal().isLive()) {
-                typed.add(Command.QUIT);
+                typed.add(SandboxCommand.QUIT);
             }
         });
     }
@@ -51,7 +51,7 @@ final class CommandQueue {
     void type(String line) {
         try {
             require(interactive, "a script is running, so this is not possible: " + line);
-            Command.parse(line).ifPresent(typed::add);
+            SandboxCommand.parse(line).ifPresent(typed::add);
         } catch (SandboxException e) {
             reporter.refuse(String.valueOf(e.getMessage()));
         }
@@ -63,8 +63,8 @@ final class CommandQueue {
      * @param state read after the last command
      * @param busy whether the last command still runs; a script waits for its end
      */
-    Optional<Command> next(SandboxState state, Instant now, boolean busy) {
-        Command command = typed.poll();
+    Optional<SandboxCommand> next(SandboxState state, Instant now, boolean busy) {
+        SandboxCommand command = typed.poll();
         if (command == null) {
             return busy ? Optional.empty() : continueScript(state, now);
         }
@@ -76,14 +76,14 @@ final class CommandQueue {
         return Optional.empty();
     }
 
-    private Optional<Command> continueScript(SandboxState state, Instant now) {
+    private Optional<SandboxCommand> continueScript(SandboxState state, Instant now) {
         waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
-        Command next = waiting.isPresent() ? null : script.poll();
+        SandboxCommand next = waiting.isPresent() ? null : script.poll();
         if (next == null || next.verb() != Verb.WAIT) {
             return Optional.ofNullable(next);
         }
         // The next state shows the result of the last command.
-        waiting = Optional.of(Wait.parse(next.argument()));
+        waiting = Optional.of(ScriptWait.parse(next.argument()));
         since = now;
         return Optional.empty();
     }

@@ -45,7 +45,7 @@ final class Machine {
             String apis,
             Path snapshots,
             ActorSystem<?> system,
-            Network network,
+            SandboxNetwork network,
             SocketOwners owners) {}
 
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);

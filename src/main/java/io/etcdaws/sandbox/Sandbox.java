@@ -58,7 +58,7 @@ public final class Sandbox {
     private final Machines machines;
     private final Machine.Host host;
     private final Watcher watcher;
-    private final Operator operator;
+    private final CommandRunner runner;
     private final Client client;
     private final String page;
     private final ActorSystem<Void> system;
@@ -68,7 +68,7 @@ public final class Sandbox {
 
     /** Checks the options before it starts anything. */
     private Sandbox(SandboxOptions options, PrintStream out) throws IOException {
-        Optional<List<Command>> script = options.script().map(Sandbox::readScript);
+        Optional<List<SandboxCommand>> script = options.script().map(Sandbox::readScript);
         EtcdBinary etcd = EtcdBinary.find(options.etcd(), System.getenv().getOrDefault("PATH", ""));
         List<String> java = javaCommand();
         this.addresses = LoopbackNetwork.take();
@@ -83,13 +83,13 @@ public final class Sandbox {
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
         this.work = WorkDirectory.make(terminal.restoration());
         this.machines = new Machines(work, aws);
-        Network network = new Network();
+        SandboxNetwork network = new SandboxNetwork();
         SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
         this.host = new Machine.Host(etcd, java, apis, work.directory().resolve("snapshots"), system, network, owners);
         this.watcher = new Watcher(system, cloud, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();
-        this.operator = new Operator(cloud, machines, network, reporter, greeting);
+        this.runner = new CommandRunner(cloud, machines, network, reporter, greeting);
         this.client = new Client(system, machines::clientUrls);
         LongFunction<View> views = after -> view.view(reporter.journal().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
@@ -98,9 +98,9 @@ public final class Sandbox {
         }
     }
 
-    private static List<Command> readScript(Path script) {
+    private static List<SandboxCommand> readScript(Path script) {
         try {
-            return Command.parseScript(Files.readAllLines(script));
+            return SandboxCommand.parseScript(Files.readAllLines(script));
         } catch (NoSuchFileException e) {
             throw new SandboxException("there is no script " + script);
         } catch (CharacterCodingException e) {
@@ -137,7 +137,7 @@ public final class Sandbox {
     }
 
     private void welcome() {
-        reporter.tell(Topic.GROUP, operator.greeting());
+        reporter.tell(Topic.GROUP, runner.greeting());
         terminal.tell("see it in a browser: " + page);
         if (terminal.isLive()) {
             WebServer.open(page);
@@ -152,8 +152,8 @@ public final class Sandbox {
             state = watcher.read(machines.all());
             view.follow(state);
             timeline.follow(state);
-            Optional<Command> command = carryOutNext();
-            if (command.equals(Optional.of(Command.QUIT))) {
+            Optional<SandboxCommand> command = carryOutNext();
+            if (command.equals(Optional.of(SandboxCommand.QUIT))) {
                 return;
             }
             terminal.draw(state);
@@ -165,10 +165,10 @@ public final class Sandbox {
         }
     }
 
-    private Optional<Command> carryOutNext() {
+    private Optional<SandboxCommand> carryOutNext() {
         try {
-            Optional<Command> command = commands.next(state, Instant.now(), machines.areBusy());
-            command.ifPresent(it -> operator.carryOut(it, state));
+            Optional<SandboxCommand> command = commands.next(state, Instant.now(), machines.areBusy());
+            command.ifPresent(it -> runner.carryOut(it, state));
             return command;
         } catch (Refusal e) {
             commands.failed("AWS refuses: " + e.getMessage());

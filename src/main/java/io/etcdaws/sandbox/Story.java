@@ -49,8 +49,8 @@ enum Story {
         return title;
     }
 
-    List<Command> commands() {
-        return Command.parseScript(script.lines().toList());
+    List<SandboxCommand> commands() {
+        return SandboxCommand.parseScript(script.lines().toList());
     }
 
     /** The name in commands. */

@@ -23,7 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the state of the group, each etcd-aws and each etcd. */
-record Watcher(ActorSystem<?> system, Cloud cloud, Network network) {
+record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Gson GSON = new Gson();
 

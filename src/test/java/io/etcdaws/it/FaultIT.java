@@ -3,8 +3,8 @@ package io.etcdaws.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.it.Faults.Fault;
-import io.etcdaws.it.Faults.Lasts;
+import io.etcdaws.it.FaultInjector.Fault;
+import io.etcdaws.it.FaultInjector.Lasts;
 import io.etcdaws.it.Recorder.Transition;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Outage;
@@ -45,7 +45,7 @@ class FaultIT extends SharedGroupTest {
     @Test
     void eachFaultAlone() throws InterruptedException {
         LiveGroup live = live();
-        Faults faults = new Faults(live, new Random(SEED));
+        FaultInjector faults = new FaultInjector(live, new Random(SEED));
         for (Fault fault : Fault.values()) {
             int before = transitions().size();
             live.writer().forgetSilence();
@@ -89,7 +89,7 @@ class FaultIT extends SharedGroupTest {
     void manyFaultsInARow() throws InterruptedException {
         LiveGroup live = live();
         Random random = new Random(SEED);
-        Faults faults = new Faults(live, random);
+        FaultInjector faults = new FaultInjector(live, random);
         long start = System.nanoTime();
         long length = Duration.ofMinutes(number("SOAK_MINUTES", 1)).toNanos();
         while (System.nanoTime() - start < length) {

@@ -6,7 +6,7 @@ import static io.etcdaws.sandbox.Fixtures.reporter;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.Command.Verb;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -20,8 +20,8 @@ class CommandQueueTest {
     @Test
     void readsCommandsAndQuitsAtTheEndOfInput() {
         queue.listen(new ByteArrayInputStream("explode\nadd\n".getBytes(StandardCharsets.UTF_8)));
-        await().until(() -> next(converged(), 0), Command.parse("add")::equals);
-        await().until(() -> next(converged(), 0), Command.parse("quit")::equals);
+        await().until(() -> next(converged(), 0), SandboxCommand.parse("add")::equals);
+        await().until(() -> next(converged(), 0), SandboxCommand.parse("quit")::equals);
     }
 
     @Test
@@ -30,7 +30,7 @@ class CommandQueueTest {
         assertEquals(Optional.empty(), next(converged(), 0));
         assertEquals(Verb.SAY, next(converged(), 1).orElseThrow().verb());
         assertEquals(Optional.empty(), queue.next(converged(), Instant.EPOCH, true), "the last command still runs");
-        assertEquals(Command.parse("terminate leader"), next(converged(), 2));
+        assertEquals(SandboxCommand.parse("terminate leader"), next(converged(), 2));
         queue.failed("no node leads");
         assertEquals(Optional.empty(), next(converged(), 3));
         assertEquals(Optional.empty(), next(converged(), 4));
@@ -41,8 +41,8 @@ class CommandQueueTest {
         runScript("wait voters 3 60s", "add");
         assertEquals(Optional.empty(), next(converged(), 0), "seen before the wait began");
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 59));
-        assertEquals(Command.parse("add"), next(converged(), 60));
-        assertEquals(Command.parse("quit"), next(converged(), 61));
+        assertEquals(SandboxCommand.parse("add"), next(converged(), 60));
+        assertEquals(SandboxCommand.parse("quit"), next(converged(), 61));
     }
 
     @Test
@@ -63,14 +63,14 @@ class CommandQueueTest {
         runScript("wait 5s", "refresh");
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 0));
         assertEquals(Optional.empty(), next(SandboxState.EMPTY, 4));
-        assertEquals(Command.parse("refresh"), next(SandboxState.EMPTY, 5));
+        assertEquals(SandboxCommand.parse("refresh"), next(SandboxState.EMPTY, 5));
     }
 
     private void runScript(String... lines) {
-        queue = new CommandQueue(reporter(), Optional.of(Command.parseScript(List.of(lines))));
+        queue = new CommandQueue(reporter(), Optional.of(SandboxCommand.parseScript(List.of(lines))));
     }
 
-    private Optional<Command> next(SandboxState state, long second) {
+    private Optional<SandboxCommand> next(SandboxState state, long second) {
         return queue.next(state, Instant.ofEpochSecond(second), false);
     }
 }

@@ -6,7 +6,7 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.Command.Verb;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import io.etcdaws.sandbox.Machine.EtcdState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class OperatorTest {
+class CommandRunnerTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"RESUME", "HEAL"})
     void doesMostThingsToANodeThatRuns(Verb verb) {
-        assertDoesNotThrow(() -> Operator.check(verb, node(1, true)));
+        assertDoesNotThrow(() -> CommandRunner.check(verb, node(1, true)));
     }
 
     @ParameterizedTest
@@ -33,11 +33,11 @@ class OperatorTest {
             WIPE   |      | cannot wipe node 1: its instance is not running
             """)
     void refusesCommandsWithoutAnEffect(Verb verb, @Nullable EtcdState etcd, String message) {
-        assertEquals(message, failure(() -> Operator.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
+        assertEquals(message, failure(() -> CommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
     }
 
     @Test
     void resumesAnEtcdThatHangs() {
-        assertDoesNotThrow(() -> Operator.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
+        assertDoesNotThrow(() -> CommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
     }
 }

@@ -14,24 +14,24 @@ import java.util.regex.Pattern;
  * @param voters how many the converged cluster must have, or 0 for any number; empty for a plain pause
  * @param time the pause, or the limit
  */
-record Wait(OptionalInt voters, Duration time) {
+record ScriptWait(OptionalInt voters, Duration time) {
     private static final String TIME = "\\d{1,4}[sm]";
     private static final Pattern CONVERGED =
             Pattern.compile("(converged|voters\\s+(?<voters>\\S+))(\\s+(?<limit>.+))?");
 
     /** Reads {@code 5s}, {@code converged [60s]} or {@code voters 3 [60s]}. */
-    static Wait parse(String text) {
+    static ScriptWait parse(String text) {
         if (text.matches(TIME)) {
-            return new Wait(OptionalInt.empty(), Duration.parse("PT" + text));
+            return new ScriptWait(OptionalInt.empty(), Duration.parse("PT" + text));
         }
         Matcher parts = CONVERGED.matcher(text);
         require(
                 parts.matches(),
                 "wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit");
-        int voters = Command.number(Objects.toString(parts.group("voters"), "0"));
+        int voters = SandboxCommand.number(Objects.toString(parts.group("voters"), "0"));
         String limit = Objects.toString(parts.group("limit"), "2m");
         require(limit.matches(TIME), "a limit must be like 60s or 2m");
-        return new Wait(OptionalInt.of(voters), Duration.parse("PT" + limit));
+        return new ScriptWait(OptionalInt.of(voters), Duration.parse("PT" + limit));
     }
 
     /** Fails if the cluster has not converged in time. */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A valid command of the user or of a script. */
-record Command(Verb verb, String argument) {
-    static final Command QUIT = new Command(Verb.QUIT, "");
+record SandboxCommand(Verb verb, String argument) {
+    static final SandboxCommand QUIT = new SandboxCommand(Verb.QUIT, "");
 
     private static final Map<String, String> ALIASES = Map.of("?", "help", "exit", "quit", "q", "quit");
 
@@ -81,7 +81,7 @@ record Command(Verb verb, String argument) {
         }
     }
 
-    Command {
+    SandboxCommand {
         boolean oneWord = argument.matches("\\S+");
         switch (verb.argument) {
             case NONE -> require(argument.isEmpty(), verb + " does not accept '" + argument + "'");
@@ -91,13 +91,13 @@ record Command(Verb verb, String argument) {
                 number(argument);
             }
             case STORY -> Story.named(argument);
-            case WAIT -> Wait.parse(argument);
+            case WAIT -> ScriptWait.parse(argument);
             case ARGUMENTS, TEXT -> {}
         }
     }
 
     /** Empty for an empty line or a comment ({@code #}). */
-    static Optional<Command> parse(String line) {
+    static Optional<SandboxCommand> parse(String line) {
         String text = line.strip();
         if (text.isEmpty() || text.startsWith("#")) {
             return Optional.empty();
@@ -108,15 +108,15 @@ record Command(Verb verb, String argument) {
                 .filter(each -> each.toString().equals(ALIASES.getOrDefault(name, name)))
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("unknown command '" + text + "'. Type help for a list"));
-        return Optional.of(new Command(verb, parts.length > 1 ? parts[1] : ""));
+        return Optional.of(new SandboxCommand(verb, parts.length > 1 ? parts[1] : ""));
     }
 
     /** An error names the line. A story becomes its commands. */
-    static List<Command> parseScript(List<String> lines) {
-        List<Command> commands = new ArrayList<>();
+    static List<SandboxCommand> parseScript(List<String> lines) {
+        List<SandboxCommand> commands = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                parse(lines.get(i)).map(Command::expand).ifPresent(commands::addAll);
+                parse(lines.get(i)).map(SandboxCommand::expand).ifPresent(commands::addAll);
             } catch (SandboxException e) {
                 throw new SandboxException("line " + (i + 1) + " of the script: " + e.getMessage());
             }
@@ -125,7 +125,7 @@ record Command(Verb verb, String argument) {
     }
 
     /** The commands of a story, or else this one. */
-    List<Command> expand() {
+    List<SandboxCommand> expand() {
         return verb == Verb.STORY ? Story.named(argument).commands() : List.of(this);
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** Injects one fault after another into a live group with lifecycle hooks. */
-final class Faults {
+final class FaultInjector {
     /** For how long a fault lasts if nothing else is broken. */
     enum Lasts {
         /** The group replaces, adds or removes members. */
@@ -78,7 +78,7 @@ final class Faults {
     private final Set<String> wiped = new HashSet<>();
     private int desired;
 
-    Faults(LiveGroup live, Random random) {
+    FaultInjector(LiveGroup live, Random random) {
         this.live = live;
         this.random = random;
         this.desired = live.running().size();

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  * The network between the nodes. An isolated node and the others cannot exchange data, but their connections stay open.
  * It still reaches itself and AWS.
  */
-final class Network {
+final class SandboxNetwork {
     private final Set<String> cut = new TreeSet<>();
     private CompletableFuture<Void> change = new CompletableFuture<>();
 

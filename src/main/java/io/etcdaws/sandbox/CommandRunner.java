@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
-import io.etcdaws.sandbox.Command.Verb;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import io.etcdaws.sandbox.Machine.EtcdState;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Carries out commands. The help ends with the greeting. */
-record Operator(Cloud cloud, Machines machines, Network network, Reporter reporter, String greeting) {
+record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Reporter reporter, String greeting) {
     private static final int LOG_LINES = 12;
 
     /** Ends when etcd refuses a write. */
@@ -30,7 +30,7 @@ record Operator(Cloud cloud, Machines machines, Network network, Reporter report
      * @throws SandboxException if it is not possible now
      * @throws Refusal if AWS refuses
      */
-    void carryOut(Command command, SandboxState now) {
+    void carryOut(SandboxCommand command, SandboxState now) {
         Consumer<SandboxState> action = switch (command.verb()) {
             case KILL -> onMachines(command, Machine::killEtcd);
             case HANG -> onMachines(command, Machine::hang);
@@ -46,23 +46,23 @@ record Operator(Cloud cloud, Machines machines, Network network, Reporter report
             case COMPACT -> onMachines(command, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
             case LOG -> onMachines(command, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
             case ADD -> state -> setCapacity(cloud.desired() + 1);
-            case CAPACITY -> state -> setCapacity(Command.number(command.argument()));
+            case CAPACITY -> state -> setCapacity(SandboxCommand.number(command.argument()));
             case REFRESH -> state -> refresh();
             case ETCDCTL -> state -> runEtcdctl(command.argument(), state);
             case SAY -> state -> reporter.explain(command.argument());
             case SHOW -> state -> reporter.print("the state as text", Screen.state(state));
-            case HELP -> state -> reporter.print("the commands", Command.help("Running: " + greeting + "."));
+            case HELP -> state -> reporter.print("the commands", SandboxCommand.help("Running: " + greeting + "."));
             case WAIT -> throw new SandboxException("this command only works in scripts");
             case STORY, QUIT -> state -> {}; // the queue and the loop handle them
         };
         action.accept(now);
     }
 
-    private Consumer<SandboxState> onMachines(Command command, Consumer<Machine> action) {
+    private Consumer<SandboxState> onMachines(SandboxCommand command, Consumer<Machine> action) {
         return onNodes(command, id -> machines.with(id, action));
     }
 
-    private Consumer<SandboxState> onNodes(Command command, Consumer<String> byInstanceId) {
+    private Consumer<SandboxState> onNodes(SandboxCommand command, Consumer<String> byInstanceId) {
         return state -> {
             List<NodeState> nodes = state.find(command.argument());
             require(!nodes.isEmpty(), "there is no node '" + command.argument() + "' in the group");

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class NetworkTest {
-    private final Network network = new Network();
+class SandboxNetworkTest {
+    private final SandboxNetwork network = new SandboxNetwork();
     private final AtomicInteger searches = new AtomicInteger();
 
     @Test
