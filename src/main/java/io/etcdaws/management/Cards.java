@@ -24,21 +24,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The instances and members of an observation, for the page. */
-final class Cards {
+record Cards(
+        Observation seen,
+        OptionalLong quota,
+        Function<Address, Optional<Instant>> expiry,
+        Optional<ClusterView> cluster) {
     static final String LEADER = "leader";
     static final String NO_MEMBER = "no member";
-
-    private final Observation seen;
-    private final OptionalLong quota;
-    private final Function<Address, Optional<Instant>> expiry;
-    private final Optional<ClusterView> cluster;
-
-    private Cards(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
-        this.seen = seen;
-        this.quota = quota;
-        this.expiry = expiry;
-        this.cluster = SeenCluster.in(seen).map(SeenCluster::view);
-    }
 
     /**
      * One card for each instance, and for each member without one.
@@ -47,7 +39,7 @@ final class Cards {
      * @param expiry when the certificate of the etcd at an address expires
      */
     static List<Card> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
-        Cards cards = new Cards(seen, quota, expiry);
+        Cards cards = new Cards(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
         Stream<Card> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())
                 .map(cards::stray);

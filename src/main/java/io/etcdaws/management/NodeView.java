@@ -71,9 +71,7 @@ final class NodeView {
 
     /** Members that only their own instance or an operator can bring back. */
     static List<Problem> unhealthyVoters(Observation seen) {
-        Optional<ClusterView> cluster =
-                SeenCluster.in(seen).filter(SeenCluster::quorate).map(SeenCluster::view);
-        return cluster.stream()
+        return SeenCluster.withQuorum(seen).stream()
                 .flatMap(view -> view.voters().stream()
                         .filter(voter -> !view.healthy(voter))
                         .flatMap(voter -> seen.instanceOf(voter).filter(Instance::expected).stream()

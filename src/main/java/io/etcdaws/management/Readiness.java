@@ -109,7 +109,7 @@ public final class Readiness implements RoundListener {
     }
 
     private CompletionStage<List<String>> checkProxy(Observation seen, List<String> problems) {
-        if (SeenCluster.in(seen).filter(SeenCluster::quorate).isEmpty()) {
+        if (SeenCluster.withQuorum(seen).isEmpty()) {
             problems.add("no cluster had quorum at " + clock.toWallClock(seen.now()));
         }
         return peersFilePresent.get().thenApply(present -> {

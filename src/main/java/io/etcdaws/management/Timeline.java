@@ -73,9 +73,9 @@ final class Timeline {
         if (!headline.equals(current)) {
             headline = current;
             since = now;
+            Topic topic = current.severity() == Severity.BAD ? Topic.ALERT : Topic.ETCD;
             List<String> evidence = shown.stream().map(Timeline::state).toList();
-            journal.add(
-                    now, current.severity() == Severity.BAD ? Topic.ALERT : Topic.ETCD, current.text(), "", evidence);
+            journal.add(now, topic, current.text(), "", evidence);
         }
     }
 
@@ -89,7 +89,7 @@ final class Timeline {
         seen.forEach(card -> follow(Optional.ofNullable(before.get(card.id())), card, now));
         before.values().stream()
                 .filter(card -> !cards.containsKey(card.id()))
-                .forEach(card -> add(now, Topic.GROUP, card.name() + " is gone", "before: " + state(card)));
+                .forEach(card -> journal.add(now, Topic.GROUP, card.name() + " is gone", "before: " + state(card)));
     }
 
     private void follow(Optional<Card> earlier, Card card, Instant now) {
@@ -97,23 +97,19 @@ final class Timeline {
             String text = card.zone().isEmpty()
                     ? " is a member without an instance"
                     : " has appeared in " + card.zone() + ", " + card.lifecycle();
-            add(now, Topic.GROUP, card.name() + text, "now: " + state(card));
+            journal.add(now, Topic.GROUP, card.name() + text, "now: " + state(card));
             return;
         }
         Card before = earlier.get();
         String[] evidence = {"before: " + state(before), "now: " + state(card)};
         if (!before.lifecycle().equals(card.lifecycle())) {
-            add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
+            journal.add(now, Topic.GROUP, card.name() + " is " + card.lifecycle(), evidence);
         }
         if (!before.role().equals(card.role())) {
-            add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
+            journal.add(now, Topic.ETCD, card.name() + becomes(card.role(), before.role()), evidence);
         } else if (!before.health().equals(card.health())) {
-            add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
+            journal.add(now, Topic.ETCD, card.name() + ": " + card.health(), evidence);
         }
-    }
-
-    private void add(Instant now, Topic topic, String text, String... evidence) {
-        journal.add(now, topic, text, "", List.of(evidence));
     }
 
     private static String state(Card card) {
@@ -150,10 +146,11 @@ final class Timeline {
     private void followConditions(List<Condition> before, List<Condition> found, Instant now) {
         found.stream()
                 .filter(it -> !before.contains(it))
-                .forEach(it -> add(now, Topic.ALERT, it.message(), "To fix: " + it.wayOut()));
+                .forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.wayOut()));
         before.stream()
                 .filter(it -> !found.contains(it))
-                .forEach(it -> add(now, Topic.ALERT, "resolved: " + it.message(), "this round no longer found it"));
+                .forEach(it ->
+                        journal.add(now, Topic.ALERT, "resolved: " + it.message(), "this round no longer found it"));
     }
 
     void changed(Audit audit) {
@@ -165,7 +162,7 @@ final class Timeline {
         if (known.newest().isPresent() && !known.newest().equals(snapshot)) {
             snapshot = known.newest();
             String location = known.location().orElse("");
-            add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
+            journal.add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
         }
         List<Condition> found = known.condition().stream().toList();
         followConditions(ofBackups, found, now);

@@ -13,8 +13,8 @@ public final class Journal {
     private final Deque<Event> events = new ArrayDeque<>();
     private long last;
 
-    public void add(Instant at, Topic topic, String text) {
-        add(at, topic, text, "", List.of());
+    public void add(Instant at, Topic topic, String text, String... evidence) {
+        add(at, topic, text, "", List.of(evidence));
     }
 
     public synchronized void add(Instant at, Topic topic, String text, String rule, List<String> evidence) {
