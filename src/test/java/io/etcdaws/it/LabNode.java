@@ -172,7 +172,7 @@ final class LabNode {
     }
 
     private List<String> etcdCommand() {
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command = List.of(
                 version.binary("etcd"),
                 // No machine really loses power here, so writes survive without fsync.
                 "--unsafe-no-fsync",
@@ -180,9 +180,8 @@ final class LabNode {
                 "--listen-client-urls=" + clientUrl() + "," + labUrl(),
                 "--advertise-client-urls=" + clientUrl(),
                 "--listen-peer-urls=" + peerUrl(),
-                "--initial-advertise-peer-urls=" + peerUrl()));
-        command.addAll(etcdFlags);
-        return command;
+                "--initial-advertise-peer-urls=" + peerUrl());
+        return concat(command, etcdFlags);
     }
 
     /** The services run with their own group id, so that {@link Firewall} can match their packets. */
@@ -207,9 +206,8 @@ final class LabNode {
     }
 
     Result etcdctl(String... arguments) {
-        List<String> command = new ArrayList<>(
-                List.of(Etcd.V3_5.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl()));
-        command.addAll(List.of(arguments));
+        List<String> etcdctl = List.of(Etcd.V3_5.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
+        List<String> command = concat(etcdctl, List.of(arguments));
         return Processes.start(directory, "etcdctl-" + System.nanoTime(), Map.of("ETCDCTL_API", "3"), command)
                 .await(Duration.ofSeconds(30));
     }

@@ -123,8 +123,9 @@ final class Recorder {
     private final Set<String> clusters = new TreeSet<>();
     private final Map<String, Instant> lastHealthy = new HashMap<>();
     private Map<String, Entry> members = Map.of();
-    private Set<String> healthyNow = Set.of();
-    private Set<String> nodesHealthyNow = Set.of();
+    /** The ids of the members that were healthy in the last poll, by their nodes. */
+    private Map<String, String> healthyNow = Map.of();
+
     private long term;
     private long index;
     private String lastRemark = "";
@@ -183,13 +184,11 @@ final class Recorder {
 
     private synchronized void take(Map<LabNode, Seen> seen) {
         Instant now = Instant.now();
-        Set<String> healthy = new TreeSet<>();
-        Set<String> healthyNodes = new TreeSet<>();
+        Map<String, String> healthy = new TreeMap<>();
         seen.forEach((node, one) -> {
             clusters.add(one.clusterId());
             if (one.healthy()) {
-                healthy.add(one.memberId());
-                healthyNodes.add(node.id());
+                healthy.put(node.id(), one.memberId());
             }
         });
         seen.values().stream()
@@ -197,10 +196,9 @@ final class Recorder {
                 .max((one, other) -> Long.compare(one.index(), other.index()))
                 .ifPresent(newest -> follow(newest, now));
         // Updated after the comparison, because the change itself may have made a member healthy.
-        healthy.forEach(id -> lastHealthy.put(id, now));
+        healthy.values().forEach(id -> lastHealthy.put(id, now));
         healthyNow = healthy;
-        nodesHealthyNow = healthyNodes;
-        remark("healthy " + healthyNodes + " of " + members.values());
+        remark("healthy " + healthy.keySet() + " of " + members.values());
     }
 
     private boolean isNewest(Seen one) {
@@ -209,8 +207,8 @@ final class Recorder {
 
     private void follow(Seen newest, Instant now) {
         lastHealthy.values().removeIf(at -> !at.isAfter(now.minus(MOMENT)));
-        Transition transition =
-                new Transition(now, members, newest.members(), Set.copyOf(lastHealthy.keySet()), healthyNow);
+        Transition transition = new Transition(
+                now, members, newest.members(), Set.copyOf(lastHealthy.keySet()), Set.copyOf(healthyNow.values()));
         if (!members.isEmpty() && !transition.changes().isEmpty()) {
             transitions.add(transition);
         }
@@ -230,7 +228,7 @@ final class Recorder {
 
     /** The nodes whose etcd was healthy in the last poll. */
     synchronized Set<String> healthyNodes() {
-        return Set.copyOf(nodesHealthyNow);
+        return Set.copyOf(healthyNow.keySet());
     }
 
     /** The member list in the last poll. */
