@@ -2,8 +2,8 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
-import io.etcdaws.sandbox.SandboxCommand.Verb;
 import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.view.Event.Topic;
@@ -30,49 +30,47 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
      * @throws SandboxException if it is not possible now
      * @throws Refusal if AWS refuses
      */
-    void carryOut(SandboxCommand command, SandboxState now) {
-        Consumer<SandboxState> action = switch (command.verb()) {
-            case KILL -> onMachines(command, Machine::killEtcd);
-            case HANG -> onMachines(command, Machine::hang);
-            case RESUME -> onMachines(command, Machine::resume);
-            case WIPE -> onMachines(command, Machine::wipe);
-            case CUT -> onNodes(command, network::isolate);
-            case HEAL -> onNodes(command, network::heal);
-            case TERMINATE -> onNodes(command, cloud::retire);
-            case LOSE -> onNodes(command, cloud::lose);
-            case BACKUP -> onMachines(command, it -> it.runProgram("snapshot save", this::showOutput));
-            case RESTORE -> onMachines(command, it -> it.runProgram("snapshot restore latest --yes", this::showOutput));
-            case FILL -> onMachines(command, it -> it.run(List.of("sh", "-c", FILL), this::showOutput));
-            case COMPACT -> onMachines(command, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
-            case LOG -> onMachines(command, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
-            case ADD -> state -> setCapacity(cloud.desired() + 1);
-            case CAPACITY -> state -> setCapacity(SandboxCommand.number(command.argument()));
-            case REFRESH -> state -> refresh();
-            case ETCDCTL -> state -> runEtcdctl(command.argument(), state);
-            case SAY -> state -> reporter.explain(command.argument());
-            case SHOW -> state -> reporter.print("the state as text", Screen.state(state));
-            case HELP -> state -> reporter.print("the commands", SandboxCommand.help("Running: " + greeting + "."));
+    void carryOut(SandboxCommand command, SandboxState state) {
+        switch (command.verb()) {
+            case KILL -> onMachines(command, state, Machine::killEtcd);
+            case HANG -> onMachines(command, state, Machine::hang);
+            case RESUME -> onMachines(command, state, Machine::resume);
+            case WIPE -> onMachines(command, state, Machine::wipe);
+            case CUT -> onNodes(command, state, network::isolate);
+            case HEAL -> onNodes(command, state, network::heal);
+            case TERMINATE -> onNodes(command, state, cloud::retire);
+            case LOSE -> onNodes(command, state, cloud::lose);
+            case BACKUP -> onMachines(command, state, it -> it.runProgram("snapshot save", this::showOutput));
+            case RESTORE ->
+                onMachines(command, state, it -> it.runProgram("snapshot restore latest --yes", this::showOutput));
+            case FILL -> onMachines(command, state, it -> it.run(List.of("sh", "-c", FILL), this::showOutput));
+            case COMPACT -> onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
+            case LOG -> onMachines(command, state, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
+            case ADD -> setCapacity(cloud.desired() + 1);
+            case CAPACITY -> setCapacity(SandboxCommand.number(command.argument()));
+            case REFRESH -> refresh();
+            case ETCDCTL -> runEtcdctl(command.argument(), state);
+            case SAY -> reporter.explain(command.argument());
+            case SHOW -> reporter.print("the state as text", Screen.state(state));
+            case HELP -> reporter.print("the commands", SandboxCommand.help("Running: " + greeting + "."));
             case WAIT -> throw new SandboxException("this command only works in scripts");
-            case STORY, QUIT -> state -> {}; // the queue and the loop handle them
-        };
-        action.accept(now);
+            case STORY, QUIT -> {} // the queue and the loop handle them
+        }
     }
 
-    private Consumer<SandboxState> onMachines(SandboxCommand command, Consumer<Machine> action) {
-        return onNodes(command, id -> machines.with(id, action));
+    private void onMachines(SandboxCommand command, SandboxState state, Consumer<Machine> action) {
+        onNodes(command, state, id -> machines.with(id, action));
     }
 
-    private Consumer<SandboxState> onNodes(SandboxCommand command, Consumer<String> byInstanceId) {
-        return state -> {
-            List<NodeState> nodes = state.find(command.argument());
-            require(!nodes.isEmpty(), "there is no node '" + command.argument() + "' in the group");
-            nodes.forEach(node -> check(command.verb(), node));
-            if (command.verb() != Verb.LOG) {
-                String names = nodes.stream().map(NodeState::name).collect(Collectors.joining(", "));
-                reporter.echo(command.verb() + " " + names);
-            }
-            nodes.forEach(node -> byInstanceId.accept(node.instance().id()));
-        };
+    private void onNodes(SandboxCommand command, SandboxState state, Consumer<String> byInstanceId) {
+        List<NodeState> nodes = state.find(command.argument());
+        require(!nodes.isEmpty(), "there is no node '" + command.argument() + "' in the group");
+        nodes.forEach(node -> check(command.verb(), node));
+        if (command.verb() != Verb.LOG) {
+            String names = nodes.stream().map(NodeState::name).collect(Collectors.joining(", "));
+            reporter.echo(command.verb() + " " + names);
+        }
+        nodes.forEach(node -> byInstanceId.accept(node.instance().id()));
     }
 
     /** Refuses commands without an effect. */

@@ -50,20 +50,16 @@ final class Machines {
         if (closed) {
             return;
         }
-        instances.forEach(instance -> follow(instance, host));
+        for (CloudInstance instance : instances) {
+            if (instance.isOn()) {
+                machines.computeIfAbsent(instance.id(), id -> switchOn(instance, host));
+            } else if (machines.containsKey(instance.id())) {
+                machines.remove(instance.id()).powerOff();
+                aws.withdrawMetadata(instance);
+            }
+        }
         machines.values().forEach(Machine::supervise);
         work.killOnExit(pids().values().stream().flatMap(List::stream));
-    }
-
-    private void follow(CloudInstance instance, Machine.Host host) {
-        if (instance.isOn()) {
-            machines.computeIfAbsent(instance.id(), id -> switchOn(instance, host));
-            return;
-        }
-        Optional.ofNullable(machines.remove(instance.id())).ifPresent(machine -> {
-            machine.powerOff();
-            aws.withdrawMetadata(instance);
-        });
     }
 
     private Machine switchOn(CloudInstance instance, Machine.Host host) {

@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.sandbox.SandboxNetwork.Link;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.io.IOException;
 import java.net.InetSocketAddress;

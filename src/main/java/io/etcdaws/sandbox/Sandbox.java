@@ -61,7 +61,6 @@ public final class Sandbox {
     private final CommandRunner runner;
     private final Client client;
     private final String page;
-    private final ActorSystem<Void> system;
     private final SandboxTimeline timeline;
     private final SandboxView view = new SandboxView();
     private volatile SandboxState state = SandboxState.EMPTY;
@@ -77,7 +76,7 @@ public final class Sandbox {
         this.reporter = new Reporter(terminal, new Journal());
         this.timeline = new SandboxTimeline(reporter, state);
         this.commands = new CommandQueue(reporter, script);
-        this.system = ActorSystem.create(Behaviors.empty(), "sandbox");
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "sandbox");
         this.cloud = new Cloud(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
         EmulatedAws aws = EmulatedAws.of(system, cloud);
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
@@ -184,7 +183,7 @@ public final class Sandbox {
         terminal.leave(state);
         work.delete();
         addresses.release();
-        system.terminate();
+        host.system().terminate();
     }
 
     private static List<String> javaCommand() {

@@ -5,6 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The network between the nodes. An isolated node and the others cannot exchange data, but their connections stay open.
@@ -13,6 +15,26 @@ import java.util.concurrent.CompletionStage;
 final class SandboxNetwork {
     private final Set<String> cut = new TreeSet<>();
     private CompletableFuture<Void> change = new CompletableFuture<>();
+
+    /** A connection to a node. */
+    static final class Link {
+        private final String to;
+        private final Supplier<CompletionStage<Optional<String>>> search;
+        private @Nullable CompletionStage<Optional<String>> from;
+
+        /** The search finds the node that opened the connection, if a node did. It runs at most once. */
+        Link(String to, Supplier<CompletionStage<Optional<String>>> search) {
+            this.to = to;
+            this.search = search;
+        }
+
+        private synchronized CompletionStage<Optional<String>> from() {
+            if (from == null) {
+                from = search.get();
+            }
+            return from;
+        }
+    }
 
     void isolate(String node) {
         changed(() -> cut.add(node));
@@ -46,7 +68,7 @@ final class SandboxNetwork {
             next = change;
         }
         return link.from()
-                .thenCompose(from -> isOpen(from, link.to())
+                .thenCompose(from -> isOpen(from, link.to)
                         ? CompletableFuture.completedFuture(null)
                         : next.thenCompose(changed -> whenOpen(link)));
     }

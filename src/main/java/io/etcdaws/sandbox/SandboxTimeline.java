@@ -115,29 +115,25 @@ final class SandboxTimeline {
 
     private void tellQuorum(SandboxState now) {
         Quorum was = quorum;
-        quorum = quorum(now);
-        if (quorum != was) {
-            describe(was, now).ifPresent(text -> reporter.tell(Topic.ALERT, text));
+        if (now.hasQuorum()) {
+            quorum = Quorum.THERE;
+        } else if (was != Quorum.NOT_YET) {
+            quorum = now.isLost() ? Quorum.LOST_FOR_GOOD : Quorum.LOST;
+        }
+        if (quorum != was && was != Quorum.NOT_YET) {
+            reporter.tell(Topic.ALERT, describeQuorum(now));
         }
     }
 
-    private Quorum quorum(SandboxState now) {
-        if (now.hasQuorum() || quorum == Quorum.NOT_YET) {
-            return now.hasQuorum() ? Quorum.THERE : Quorum.NOT_YET;
+    private static String describeQuorum(SandboxState now) {
+        if (now.hasQuorum()) {
+            return "the cluster has regained its quorum";
         }
-        return now.isLost() ? Quorum.LOST_FOR_GOOD : Quorum.LOST;
-    }
-
-    private Optional<String> describe(Quorum was, SandboxState now) {
         String needed = " of " + count(now.voters(), "voter") + ", and " + now.quorum() + " are a quorum";
-        return switch (quorum) {
-            case NOT_YET -> Optional.empty();
-            case THERE -> was == Quorum.NOT_YET ? Optional.empty() : Optional.of("the cluster has regained its quorum");
-            case LOST -> Optional.of("the cluster has lost its quorum: etcd serves on " + now.serving() + needed);
-            case LOST_FOR_GOOD ->
-                Optional.of("the quorum is lost for good, so a snapshot must be restored: instances are left for "
-                        + now.votersWithInstance() + needed);
-        };
+        return now.isLost()
+                ? "the quorum is lost for good, so a snapshot must be restored: instances are left for "
+                        + now.votersWithInstance() + needed
+                : "the cluster has lost its quorum: etcd serves on " + now.serving() + needed;
     }
 
     static String count(long number, String noun) {

@@ -6,8 +6,8 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.SandboxCommand.Verb;
 import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxCommand.Verb;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,11 +33,13 @@ class CommandRunnerTest {
             WIPE   |      | cannot wipe node 1: its instance is not running
             """)
     void refusesCommandsWithoutAnEffect(Verb verb, @Nullable EtcdState etcd, String message) {
-        assertEquals(message, failure(() -> CommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
+        assertEquals(
+                message, failure(() -> CommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
     }
 
     @Test
     void resumesAnEtcdThatHangs() {
-        assertDoesNotThrow(() -> CommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
+        assertDoesNotThrow(
+                () -> CommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
     }
 }

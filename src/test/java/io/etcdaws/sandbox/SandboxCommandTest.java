@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SandboxCommandTest {
     @ParameterizedTest
@@ -51,17 +50,15 @@ class SandboxCommandTest {
             kill 1 2            | kill requires a node, such as 2, leader or follower
             capacity many       | 'many' is not a number from 0 to 9
             wait converged soon | a limit must be like 60s or 2m
+            wait                | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
+            wait voters         | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
+            wait 5s 6s          | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
+            wait for it         | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
             """)
     void explainsInvalidCommands(String line, String message) {
         assertEquals(message, failure(() -> SandboxCommand.parse(line)));
         List<String> script = List.of("# a remark", "wait converged", line);
         assertEquals("line 3 of the script: " + message, failure(() -> SandboxCommand.parseScript(script)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"wait", "wait voters", "wait 5s 6s", "wait for it"})
-    void saysHowToWait(String line) {
-        assertTrue(failure(() -> SandboxCommand.parse(line)).startsWith("wait requires a time such as 5s"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.etcdaws.sandbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.sandbox.SandboxNetwork.Link;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

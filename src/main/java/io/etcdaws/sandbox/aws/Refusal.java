@@ -19,10 +19,6 @@ public final class Refusal extends RuntimeException {
         return status;
     }
 
-    String code() {
-        return code;
-    }
-
     String toXml() {
         return Xml.text("Code", code) + Xml.text("Message", String.valueOf(getMessage()));
     }

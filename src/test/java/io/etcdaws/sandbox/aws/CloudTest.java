@@ -2,6 +2,7 @@ package io.etcdaws.sandbox.aws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +93,7 @@ class CloudTest {
     void refusesActionsThatNoHookWaitsFor() {
         inService();
         Refusal refusal = assertThrows(Refusal.class, () -> cloud.complete(Cloud.TERMINATE_HOOK, "i-00000001", true));
-        assertEquals("ValidationError", refusal.code());
+        assertTrue(refusal.toXml().startsWith("<Code>ValidationError</Code>"));
         assertEquals("No active Lifecycle Action found with instance ID i-00000001", refusal.getMessage());
     }
 
