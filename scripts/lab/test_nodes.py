@@ -102,7 +102,7 @@ class Nodes(unittest.TestCase):
             result.stop()  # the remaining tests would run on a broken cluster
         return answer
 
-    def mark(self) -> str:
+    def tag(self) -> str:
         return self.cloud.aws.ask("tag etcd-aws:cluster-id")
 
     # --- Machine operations ---
@@ -167,8 +167,8 @@ class TakeoverTest(Nodes):
         self.nodes[0].run(*self.etcdctl_command("put", "from", "before"))
         before = set(self.members(self.nodes[1]).values())
         cluster = f"{self.etcdctl(self.nodes[0], 'endpoint', 'status')[0]['Status']['header']['cluster_id']:x}"
-        tag = block("Set the mark", "create-or-update-tags").replace("GROUP", GROUP).replace("Value=ID", f"Value={cluster}")
-        self.cloud.aws_cli(tag)
+        command = block("Set the tag", "create-or-update-tags").replace("GROUP", GROUP).replace("Value=ID", f"Value={cluster}")
+        self.cloud.aws_cli(command)
         install, move = block("In place", "setup"), block("In place", "OLD_DIRECTORY")
         for number, node in enumerate(self.nodes):
             if number == 0:
@@ -179,7 +179,7 @@ class TakeoverTest(Nodes):
         self.await_healthy()
         self.assertEqual(before, set(self.members(self.nodes[1]).values()))
         self.assertIn("before", self.nodes[2].run(*self.etcdctl_command("get", "from")))
-        self.assertIn(cluster, self.mark())
+        self.assertIn(cluster, self.tag())
 
 
 class SecureNodes(Nodes):
@@ -346,11 +346,11 @@ class RunbooksTest(SecureNodes):
         self.nodes += self.cloud.boot(*(self.cloud.aws.launch() for _ in lost))
 
     def await_restored(self) -> None:
-        """Waits until all nodes are members of the restored cluster, and checks the group's mark."""
+        """Waits until all nodes are members of the restored cluster, and checks the group's tag."""
         self.await_healthy()
         self.assertIn("hello", self.nodes[-1].run(*self.etcdctl_command("get", "greeting")))
         cluster = f"{self.etcdctl(self.nodes[0], 'member', 'list')['header']['cluster_id']:x}"
-        self.assertEqual(cluster, self.mark().split()[0])
+        self.assertEqual(cluster, self.tag().split()[0])
 
     def test_4_aLostQuorumIsRestoredFromTheSurvivingMember(self) -> None:
         survivor, *lost = self.nodes
@@ -383,11 +383,11 @@ class RunbooksTest(SecureNodes):
         for node in self.nodes:
             node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member; systemctl --no-block start etcd")
         self.await_refusal(self.nodes[0])
-        old = self.mark().split()[0]
+        old = self.tag().split()[0]
         self.run_block(self.nodes[0], block("Everything lost", "--force-new-cluster"), CLUSTER_ID=old)
         self.await_healthy()
         self.assertEqual("", self.nodes[0].run(*self.etcdctl_command("get", "greeting")))
-        self.assertIn(f"replaces {old}", self.mark())
+        self.assertIn(f"replaces {old}", self.tag())
         for node in self.nodes:  # root has restored snapshots here, and formed a cluster by hand
             self.assertEqual("", node.run("find", "/var/lib/etcd", "/var/lib/etcd-aws", "!", "-user", "etcd"))
 

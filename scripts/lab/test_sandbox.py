@@ -11,7 +11,7 @@ from botocore.config import Config
 from server import MOTO, Aws, listen, serve
 
 GROUP = {"AutoScalingGroupName": "etcd"}
-MARK = {"ResourceType": "auto-scaling-group", "ResourceId": "etcd", "Key": "mark", "Value": "<c1>", "PropagateAtLaunch": False}
+TAG = {"ResourceType": "auto-scaling-group", "ResourceId": "etcd", "Key": "tag", "Value": "<c1>", "PropagateAtLaunch": False}
 
 
 def clients(url: str) -> list[Any]:
@@ -32,7 +32,7 @@ def answers(scaling: Any, ec2: Any, address_filter: str) -> dict[str, Any]:
     instance = ec2.describe_instances()["Reservations"][0]["Instances"][0]
     ids = [instance["InstanceId"], "i-0000000f"]
     found = {
-        "tag": scaling.create_or_update_tags(Tags=[MARK]),
+        "tag": scaling.create_or_update_tags(Tags=[TAG]),
         "group": scaling.describe_auto_scaling_groups(AutoScalingGroupNames=["etcd"]),
         "no group": scaling.describe_auto_scaling_groups(AutoScalingGroupNames=["another"]),
         "instance": scaling.describe_auto_scaling_instances(InstanceIds=ids),

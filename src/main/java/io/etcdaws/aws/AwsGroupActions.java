@@ -34,17 +34,17 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String mark) {
-        Tag tag = Tag.builder()
+    public CompletionStage<String> record(Node node, String group, String tag) {
+        Tag entry = Tag.builder()
                 .resourceType("auto-scaling-group")
                 .resourceId(group)
-                .key(settings.clusterMarkTag())
-                .value(mark)
+                .key(settings.clusterTagKey())
+                .value(tag)
                 .propagateAtLaunch(false)
                 .build();
         return autoScaling
-                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tag)))
-                .thenApply(done -> "tagged group " + group + " with " + tag.key() + "=" + mark);
+                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(entry)))
+                .thenApply(done -> "tagged group " + group + " with " + entry.key() + "=" + tag);
     }
 
     @Override

@@ -132,6 +132,6 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     private static Group withInstances(Group group, Stream<Instance> instances) {
-        return new Group(group.name(), group.desiredCapacity(), instances.toList(), group.clusterMark());
+        return new Group(group.name(), group.desiredCapacity(), instances.toList(), group.clusterTag());
     }
 }

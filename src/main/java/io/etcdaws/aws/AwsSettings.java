@@ -21,7 +21,7 @@ public record AwsSettings(
         Optional<String> proxyGroup,
         boolean byTag,
         IpFamily ipFamily,
-        String clusterMarkTag,
+        String clusterTagKey,
         Optional<String> launchHook,
         Optional<String> terminateHook,
         Duration callTimeout,

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  */
 public interface GroupActions {
     /** Sets the group's tag with its cluster. */
-    CompletionStage<String> record(Node node, String group, String mark);
+    CompletionStage<String> record(Node node, String group, String tag);
 
     /** Completes the lifecycle action of this instance, if there is one. */
     CompletionStage<String> complete(Node node, String group, Transition transition);

@@ -1,7 +1,7 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
@@ -88,7 +88,7 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
         List<Instance> all = new ArrayList<>(group.instances());
         self.filter(it -> !isListed && new LifecycleState(it.lifecycleState()).standing() == Standing.WARM_POOL)
                 .ifPresent(it -> all.add(toInstance(it.instanceId(), it.lifecycleState(), it.availabilityZone())));
-        return new Group(group.name(), group.desiredCapacity(), all, group.clusterMark());
+        return new Group(group.name(), group.desiredCapacity(), all, group.clusterTag());
     }
 
     private CompletionStage<Group> requireNamed(String name) {
@@ -152,13 +152,13 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
         List<Instance> instances = group.instances().stream()
                 .map(it -> toInstance(it.instanceId(), it.lifecycleStateAsString(), it.availabilityZone()))
                 .toList();
-        Optional<ClusterMark> mark = group.tags().stream()
-                .filter(tag -> settings.clusterMarkTag().equals(tag.key()))
+        Optional<ClusterTag> tag = group.tags().stream()
+                .filter(it -> settings.clusterTagKey().equals(it.key()))
                 .map(TagDescription::value)
                 .filter(value -> value != null && !value.isBlank())
                 .findFirst()
-                .map(ClusterMark::parse);
-        return new Group(group.autoScalingGroupName(), group.desiredCapacity(), instances, mark);
+                .map(ClusterTag::parse);
+        return new Group(group.autoScalingGroupName(), group.desiredCapacity(), instances, tag);
     }
 
     private static Instance toInstance(String id, String state, String zone) {

@@ -4,7 +4,7 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Policy.Role;
@@ -78,8 +78,8 @@ record RestoreRunner(Session session) implements Site {
     }
 
     @Override
-    public void writeMark(ClusterMark mark, Observation seen) throws CommandFailed {
-        session.callAws(actions -> actions.record(seen.self(), seen.group().name(), mark.toString()));
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+        session.callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.InitialCluster;
 import java.util.stream.Stream;
@@ -71,8 +71,8 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     @Override
-    public DecisionJson on(WriteMark mark) {
-        return with("mark", mark.mark());
+    public DecisionJson on(WriteTag tag) {
+        return with("tag", tag.tag());
     }
 
     @Override

@@ -37,7 +37,7 @@ final class NodeView {
             return Headline.of(
                     voters, healthy, seen.group().desiredCapacity(), view.get().noSpace());
         }
-        if (seen.group().clusterMark().filter(mark -> !mark.forming()).isEmpty()) {
+        if (seen.group().clusterTag().filter(tag -> !tag.forming()).isEmpty()) {
             return Headline.NO_CLUSTER;
         }
         return seen.reachesNoOther()

@@ -53,7 +53,7 @@ public final class ObservationJson {
         JsonObject json = new JsonObject();
         json.addProperty("name", group.name());
         json.addProperty("desiredCapacity", group.desiredCapacity());
-        group.clusterMark().ifPresent(mark -> json.addProperty("clusterMark", mark.toString()));
+        group.clusterTag().ifPresent(tag -> json.addProperty("clusterTag", tag.toString()));
         json.addProperty("unchangedForMillis", observation.groupStableFor().toMillis());
         JsonArray instances = new JsonArray();
         group.instances().forEach(instance -> instances.add(instance(instance)));

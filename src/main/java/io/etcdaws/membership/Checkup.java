@@ -87,7 +87,7 @@ public final class Checkup {
     private static String checkOf(Condition.Kind kind) {
         return switch (kind) {
             case FEW_ZONES, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
-            case MARK_DIFFERS, MARK_REFUSED -> "mark";
+            case TAG_DIFFERS, TAG_REFUSED -> "tag";
             case NO_QUORUM, ETCD_HANGS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
@@ -114,13 +114,13 @@ public final class Checkup {
                 .ifPresent(why ->
                         fail("permissions", why, "allow it in the role of the instances; see scripts/iam-policy"));
         end("permissions", "AWS allowed all tested calls");
-        if (group.clusterMark().isEmpty()) {
+        if (group.clusterTag().isEmpty()) {
             fail(
-                    "mark",
+                    "tag",
                     "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
                     "run etcd-aws in periodic mode, and allow autoscaling:CreateOrUpdateTags in the role of the instances");
         }
-        end("mark", "the group's tag names its cluster");
+        end("tag", "the group's tag names its cluster");
     }
 
     private void missingHook(Transition transition, String hook) {

@@ -41,7 +41,7 @@ final class ClusterFinder {
      */
     static Set<ClusterId> clustersOfTheGroup(Observation observation) {
         Set<ClusterId> clusters = new HashSet<>(observation.group().clusters(observation.peers(), observation.self()));
-        observation.mark().filter(mark -> !mark.forming()).ifPresent(mark -> clusters.removeIf(mark::replaces));
+        observation.tag().filter(tag -> !tag.forming()).ifPresent(tag -> clusters.removeIf(tag::replaces));
         return clusters;
     }
 

@@ -38,9 +38,9 @@ public record Condition(Kind kind, String message, String wayOut) {
         /** etcd on this node waits for a cluster that can no longer form. */
         VOID_BOOTSTRAP,
         /** The group's tag names another cluster than the one that serves. */
-        MARK_DIFFERS,
+        TAG_DIFFERS,
         /** AWS does not allow the tag to be written. */
-        MARK_REFUSED,
+        TAG_REFUSED,
         /** A certificate or its authority expires soon. */
         CERTIFICATE_EXPIRES,
         /** No snapshots are saved, because no location is configured. */

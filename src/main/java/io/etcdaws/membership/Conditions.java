@@ -53,7 +53,7 @@ public final class Conditions {
     private void checkAsMember() {
         checkFewZones();
         checkVoidBootstrap();
-        checkMarkRefused();
+        checkTagRefused();
         checkEtcdHangs();
         if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
@@ -66,7 +66,7 @@ public final class Conditions {
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);
-            checkMark(view);
+            checkTag(view);
         });
         found.withoutQuorum().ifPresent(this::checkNoQuorum);
         found.withoutQuorum().ifPresent(this::checkMovedVoters);
@@ -297,19 +297,19 @@ public final class Conditions {
                 && expected.size() == group.desiredCapacity();
     }
 
-    private void checkMark(ClusterView view) {
-        group.clusterMark()
-                .filter(mark -> !mark.names(view.id()))
-                .ifPresent(mark -> add(
-                        Kind.MARK_DIFFERS,
-                        Describe.markDiffers(mark, view.id()),
-                        Describe.toChangeMark(mark, view.id())));
+    private void checkTag(ClusterView view) {
+        group.clusterTag()
+                .filter(tag -> !tag.names(view.id()))
+                .ifPresent(tag -> add(
+                        Kind.TAG_DIFFERS,
+                        Describe.tagDiffers(tag, view.id()),
+                        Describe.toChangeTag(tag, view.id())));
     }
 
-    private void checkMarkRefused() {
-        if (observation.continuity().markRefused()) {
+    private void checkTagRefused() {
+        if (observation.continuity().tagRefused()) {
             add(
-                    Kind.MARK_REFUSED,
+                    Kind.TAG_REFUSED,
                     "AWS does not allow this node to tag group " + group.name() + " with its cluster",
                     "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the group's tag"
                             + " (group.cluster-tag) yourself");

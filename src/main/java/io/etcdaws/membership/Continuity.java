@@ -15,8 +15,8 @@ import java.util.Optional;
  *     says about each
  * @param learnersIdleSince since when each learner has made no progress
  * @param overdue a change that is another node's turn to make
- * @param unmarkedSince since when only the group's mark has been missing
- * @param markRefused whether AWS does not allow the mark
+ * @param untaggedSince since when only the group's tag has been missing
+ * @param tagRefused whether AWS does not allow the tag
  * @param lifecycleHandled whether the lifecycle action of this instance's present state is completed, or is not
  *     ours
  * @param transferred whether the leadership was already transferred because of the notice
@@ -29,8 +29,8 @@ public record Continuity(
         Map<InstanceId, Sighting> lost,
         Map<MemberId, Instant> learnersIdleSince,
         Optional<Overdue> overdue,
-        Optional<Instant> unmarkedSince,
-        boolean markRefused,
+        Optional<Instant> untaggedSince,
+        boolean tagRefused,
         boolean lifecycleHandled,
         boolean transferred) {
     /**

@@ -15,30 +15,30 @@ import java.util.Optional;
  */
 public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at) {
     /**
-     * Whether it holds later changes. Data of the cluster that the group's mark names is newer than that of the
+     * Whether it holds later changes. Data of the cluster that the group's tag names is newer than that of the
      * clusters that it replaced: a restore to an older point is deliberate. Revisions of different clusters say nothing
      * about each other.
      */
-    public boolean isNewerThan(DataVersion other, Optional<ClusterMark> mark) {
+    public boolean isNewerThan(DataVersion other, Optional<ClusterTag> tag) {
         if (cluster.isPresent() && cluster.equals(other.cluster)) {
             return revision > other.revision;
         }
-        int successors = successors(cluster, mark);
-        int ofOther = successors(other.cluster, mark);
+        int successors = successors(cluster, tag);
+        int ofOther = successors(other.cluster, tag);
         return successors == ofOther ? at.isAfter(other.at) : successors < ofOther;
     }
 
     /** The clusters of the snapshots, in order of preference for a restore: the present one comes first. */
-    public static List<ClusterId> newestFirst(Collection<SnapshotId> snapshots, Optional<ClusterMark> mark) {
+    public static List<ClusterId> newestFirst(Collection<SnapshotId> snapshots, Optional<ClusterTag> tag) {
         return snapshots.stream()
-                .sorted(Comparator.<SnapshotId>comparingInt(id -> successors(Optional.of(id.cluster()), mark))
+                .sorted(Comparator.<SnapshotId>comparingInt(id -> successors(Optional.of(id.cluster()), tag))
                         .thenComparing(Comparator.comparing(SnapshotId::at).reversed()))
                 .map(SnapshotId::cluster)
                 .distinct()
                 .toList();
     }
 
-    private static int successors(Optional<ClusterId> cluster, Optional<ClusterMark> mark) {
-        return mark.flatMap(it -> cluster.map(it::successorsOf)).orElse(Integer.MAX_VALUE);
+    private static int successors(Optional<ClusterId> cluster, Optional<ClusterTag> tag) {
+        return tag.flatMap(it -> cluster.map(it::successorsOf)).orElse(Integer.MAX_VALUE);
     }
 }

@@ -48,7 +48,7 @@ public sealed interface Decision {
 
         R on(TransferLeadership move);
 
-        R on(WriteMark mark);
+        R on(WriteTag tag);
 
         R on(CompleteLifecycle complete);
 
@@ -182,10 +182,10 @@ public sealed interface Decision {
     }
 
     /** Record on the group which cluster it has. */
-    record WriteMark(ClusterMark mark, Reason reason) implements Decision {
+    record WriteTag(ClusterTag tag, Reason reason) implements Decision {
         @Override
         public String summary() {
-            return "tag the group with cluster " + mark;
+            return "tag the group with cluster " + tag;
         }
 
         @Override

@@ -67,7 +67,7 @@ public final class Describe {
         List<String> lines = new ArrayList<>();
         lines.add("group " + group.name() + " has " + group.expected().size() + " of "
                 + count(group.desiredCapacity(), "instance")
-                + group.clusterMark().map(mark -> ", cluster " + mark).orElse(""));
+                + group.clusterTag().map(tag -> ", cluster " + tag).orElse(""));
         Set<Address> described = new HashSet<>();
         for (Instance instance : group.instances()) {
             String etcd = instance.address()
@@ -107,13 +107,13 @@ public final class Describe {
         };
     }
 
-    static String markDiffers(ClusterMark mark, ClusterId serving) {
-        return "the group's tag names cluster " + mark.cluster() + ", but cluster " + serving + " serves";
+    static String tagDiffers(ClusterTag tag, ClusterId serving) {
+        return "the group's tag names cluster " + tag.cluster() + ", but cluster " + serving + " serves";
     }
 
-    static String toChangeMark(ClusterMark mark, ClusterId serving) {
-        return "if the data of cluster " + mark.cluster()
-                + " is no longer needed, set the group's tag (group.cluster-tag) to \"" + mark.replacedBy(serving)
+    static String toChangeTag(ClusterTag tag, ClusterId serving) {
+        return "if the data of cluster " + tag.cluster()
+                + " is no longer needed, set the group's tag (group.cluster-tag) to \"" + tag.replacedBy(serving)
                 + "\"";
     }
 

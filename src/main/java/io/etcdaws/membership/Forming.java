@@ -2,7 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Rejected;
@@ -17,14 +17,14 @@ import java.util.Optional;
  * Forms a new cluster (rule {@code form-new-cluster}). Requires all of the following:
  *
  * <ol>
- *   <li>The group has no mark and this process has seen no cluster, unless the operator gave it up.
+ *   <li>The group has no tag and this process has seen no cluster, unless the operator gave it up.
  *   <li>No other cluster is forming. If one is and lists this node, the node adopts its list, unless an instance does
  *   not answer: that one may have had a quorum with a vote of this node.
  *   <li>Every instance that may have data refuses connections, and none is leaving. Silence proves nothing.
  *   <li>The group has its desired capacity, and every instance has its own address. After {@link #WITHOUT_THE_MISSING},
  *   more than half of the instances are enough.
  *   <li>Nothing has changed for the stable margin. A machine that boots refuses connections until its etcd has started.
- *   <li>If the operator gave a cluster up, the group's mark names the new one first.
+ *   <li>If the operator gave a cluster up, the group's tag names the new one first.
  * </ol>
  *
  * <p>All nodes that see the same group write the same list and token.
@@ -57,7 +57,7 @@ final class Forming {
                 .or(forming::waitForCompleteGroup)
                 .or(forming::waitForAddresses)
                 .or(forming::waitForStableGroup)
-                .or(forming::markReplacement)
+                .or(forming::tagReplacement)
                 .orElseGet(forming::form);
     }
 
@@ -114,14 +114,14 @@ final class Forming {
     }
 
     private Optional<Decision> waitForEarlierCluster() {
-        Optional<ClusterMark> mark = observation.mark();
-        Optional<Decision> marked = mark.filter(it -> !it.forming() && !policy.givesUp(it.cluster()))
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<Decision> tagged = tag.filter(it -> !it.forming() && !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
-        return marked.or(() -> observation
+        return tagged.or(() -> observation
                 .continuity()
                 .clusterSeen()
                 .filter(id -> !policy.givesUp(id.toString())
-                        && !mark.filter(it -> it.replaces(id)).isPresent())
+                        && !tag.filter(it -> it.replaces(id)).isPresent())
                 .map(id -> awaitMember(
                         id.toString(),
                         "etcd-aws has seen members of cluster " + id
@@ -130,35 +130,35 @@ final class Forming {
 
     /** The cluster that the new one replaces. */
     private Optional<String> predecessor() {
-        Optional<ClusterMark> mark = observation.mark();
+        Optional<ClusterTag> tag = observation.tag();
         return policy.givenUp()
                 // A repeated flag changes nothing.
-                .filter(id -> mark.filter(it -> it.replaced().contains(id)).isEmpty())
-                .or(() -> mark.filter(ClusterMark::forming).flatMap(ClusterMark::predecessor));
+                .filter(id -> tag.filter(it -> it.replaced().contains(id)).isEmpty())
+                .or(() -> tag.filter(ClusterTag::forming).flatMap(ClusterTag::predecessor));
     }
 
-    /** Writes the mark before a replacement forms, so that old data never starts and no second replacement forms. */
-    private Optional<Decision> markReplacement() {
+    /** Writes the tag before a replacement forms, so that old data never starts and no second replacement forms. */
+    private Optional<Decision> tagReplacement() {
         Optional<String> old = predecessor();
         if (old.isEmpty()) {
             return Optional.empty();
         }
         ClusterId id = InitialClusters.idOf(InitialClusters.toForm(observation, policy, old));
-        Optional<ClusterMark> before = observation.mark();
-        if (before.filter(mark -> mark.names(id)).isPresent()) {
+        Optional<ClusterTag> before = observation.tag();
+        if (before.filter(tag -> tag.names(id)).isPresent()) {
             return Optional.empty();
         }
-        ClusterMark mark = before.orElseGet(() -> ClusterMark.parse(old.get())).formingInstead(id, old.get());
+        ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
         Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get());
         String wayOut = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
-                + " group's tag (group.cluster-tag) to \"" + mark + "\"";
-        boolean refused = observation.continuity().markRefused();
-        return Optional.of(refused ? new Refuse(wayOut, reason) : new WriteMark(mark, reason));
+                + " group's tag (group.cluster-tag) to \"" + tag + "\"";
+        boolean refused = observation.continuity().tagRefused();
+        return Optional.of(refused ? new Refuse(wayOut, reason) : new WriteTag(tag, reason));
     }
 
     /** Starts etcd if the node may have data that is not visible. */
     private Optional<Decision> startIfDataMayBeHidden() {
-        boolean hadCluster = observation.mark().filter(it -> !it.forming()).isPresent()
+        boolean hadCluster = observation.tag().filter(it -> !it.forming()).isPresent()
                 || observation.continuity().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
@@ -220,7 +220,7 @@ final class Forming {
     }
 
     /**
-     * Waits for instances that are leaving: while the group has no mark, they may have the data of a cluster that has
+     * Waits for instances that are leaving: while the group has no tag, they may have the data of a cluster that has
      * only just formed. Those without data terminate at once, unless etcd-aws cannot see that they have none.
      */
     private Optional<Decision> waitForLeavingInstances() {

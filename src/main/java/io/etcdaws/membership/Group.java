@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  *
  * @param desiredCapacity how many instances it should have
  * @param instances all instances, sorted by id
- * @param clusterMark the group's mark, if it has one
+ * @param clusterTag the group's tag, if it has one
  */
-public record Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterMark> clusterMark) {
+public record Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
     public Group {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();

@@ -93,7 +93,7 @@ final class InitialClusters {
     static Optional<String> tokenOf(ClusterId id, List<Member> members, Observation observation, Policy policy) {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
-        Optional<String> predecessor = observation.mark().flatMap(ClusterMark::predecessor);
+        Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);
         return Stream.of(BootstrapId.token(policy.clusterToken(), names, predecessor), policy.clusterToken())
                 .filter(token -> BootstrapId.of(urls, token).equals(id))
                 .findFirst();

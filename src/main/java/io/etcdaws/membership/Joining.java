@@ -61,7 +61,7 @@ final class Joining {
                 .or(() -> Leaving.waitIfSpare(view, observation))
                 .or(this::waitForOwnEtcd)
                 .or(this::waitForOneCluster)
-                .or(this::waitForMarkedCluster);
+                .or(this::waitForTaggedCluster);
     }
 
     private Optional<Decision> waitForOwnEtcd() {
@@ -89,17 +89,17 @@ final class Joining {
                 Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
     }
 
-    /** AWS's answer may lack the instances of the marked cluster. */
-    private Optional<Decision> waitForMarkedCluster() {
+    /** AWS's answer may lack the instances of the tagged cluster. */
+    private Optional<Decision> waitForTaggedCluster() {
         Group group = observation.group();
-        return group.clusterMark()
-                .filter(mark -> group.expected().size() < group.desiredCapacity())
-                .filter(mark -> !mark.forming() && !mark.names(view.id()))
-                .filter(mark -> !policy.givesUp(mark.cluster()))
-                .map(mark -> Wait.untilSafe(
-                        "cluster " + mark.cluster() + " to serve",
-                        Describe.toChangeMark(mark, view.id()),
-                        Rule.SEVERAL_CLUSTERS.because(Describe.markDiffers(mark, view.id()))));
+        return group.clusterTag()
+                .filter(tag -> group.expected().size() < group.desiredCapacity())
+                .filter(tag -> !tag.forming() && !tag.names(view.id()))
+                .filter(tag -> !policy.givesUp(tag.cluster()))
+                .map(tag -> Wait.untilSafe(
+                        "cluster " + tag.cluster() + " to serve",
+                        Describe.toChangeTag(tag, view.id()),
+                        Rule.SEVERAL_CLUSTERS.because(Describe.tagDiffers(tag, view.id()))));
     }
 
     private Optional<Decision> removeDeadMember() {

@@ -165,7 +165,7 @@ public final class Leaving {
         if (own.isEmpty() || isCopy() || here instanceof PeerState.Forming) {
             return false;
         }
-        return !own.get().equals(view.id()) && observation.mark().stream().noneMatch(mark -> mark.replaces(own.get()));
+        return !own.get().equals(view.id()) && observation.tag().stream().noneMatch(tag -> tag.replaces(own.get()));
     }
 
     private Decision leave(Member own, ClusterView view) {

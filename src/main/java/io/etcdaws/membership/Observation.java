@@ -83,8 +83,8 @@ public record Observation(
                 continuity);
     }
 
-    Optional<ClusterMark> mark() {
-        return group.clusterMark();
+    Optional<ClusterTag> tag() {
+        return group.clusterTag();
     }
 
     boolean isSelf(InstanceId instance) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>the data's cluster has quorum and no longer lists the member, or
- *   <li>the group's mark says that the cluster was replaced, and the replacement has quorum or needs this node to form.
+ *   <li>the group's tag says that the cluster was replaced, and the replacement has quorum or needs this node to form.
  * </ul>
  *
  * <p>Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. Periodic mode
@@ -39,18 +39,18 @@ final class OldData {
     }
 
     private Optional<Decision> setAsideIfReplaced(Found found) {
-        Optional<ClusterMark> mark = observation.mark().filter(it -> it.replaces(own.cluster()));
-        if (mark.isEmpty()) {
+        Optional<ClusterTag> tag = observation.tag().filter(it -> it.replaces(own.cluster()));
+        if (tag.isEmpty()) {
             return Optional.empty();
         }
         String why = "the data on this node belongs to cluster " + own.cluster() + ", which was replaced by "
-                + mark.get().cluster();
+                + tag.get().cluster();
         Optional<ClusterId> serving = found.withQuorum().map(ClusterView::id);
-        if (serving.filter(mark.get()::names).isPresent() || isAwaitedBy(mark.get())) {
+        if (serving.filter(tag.get()::names).isPresent() || isAwaitedBy(tag.get())) {
             return Optional.of(setAside(observation, policy, reason(why)));
         }
-        String waitingFor = "cluster " + mark.get().cluster() + " to serve";
-        if (mark.get().forming() && serving.equals(Optional.of(own.cluster()))) {
+        String waitingFor = "cluster " + tag.get().cluster() + " to serve";
+        if (tag.get().forming() && serving.equals(Optional.of(own.cluster()))) {
             String wayOut = "to keep the old cluster, remove --force-new-cluster and set the group's tag"
                     + " (group.cluster-tag) to " + own.cluster()
                     + ". To give it up, stop etcd on all its members and move their member directories away";
@@ -61,10 +61,10 @@ final class OldData {
     }
 
     /** Whether the replacement is forming and may need the vote of this node. */
-    private boolean isAwaitedBy(ClusterMark mark) {
+    private boolean isAwaitedBy(ClusterTag tag) {
         return observation
                 .peers(PeerState.Forming.class)
-                .filter(forming -> mark.names(forming.cluster()))
+                .filter(forming -> tag.names(forming.cluster()))
                 .anyMatch(forming -> forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.membership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.MembershipChange.Update;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The rules of periodic mode for a node with a healthy member. The first that applies decides, one per round:
  *
  * <ol>
- *   <li>{@code mark-group}. If the mark names a cluster that the operator gave up, all voters must be healthy.
+ *   <li>{@code tag-group}. If the tag names a cluster that the operator gave up, all voters must be healthy.
  *   <li>{@code complete-launch}, when this node's member is a healthy voter.
  *   <li>{@code remove-dead-member}, see {@link Removal}.
  *   <li>{@code promote-learner}, if the healthy voters are a quorum with it.
@@ -55,7 +55,7 @@ final class PeriodicRules {
      * @param file the peers file for the next start of etcd
      */
     Decision decide(InitialCluster file) {
-        return markGroup()
+        return tagGroup()
                 .or(this::completeLaunch)
                 .or(this::removeDeadMember)
                 .or(this::promoteReadyLearner)
@@ -66,38 +66,38 @@ final class PeriodicRules {
                 .orElseGet(() -> keepMembers(file));
     }
 
-    private Optional<Decision> markGroup() {
-        if (observation.continuity().markRefused()) {
+    private Optional<Decision> tagGroup() {
+        if (observation.continuity().tagRefused()) {
             return Optional.empty();
         }
-        Optional<ClusterMark> mark = observation.mark();
-        if (mark.isEmpty()) {
-            return writeFirstMark(ClusterMark.of(view.id()), "the group has no tag that names it yet");
+        Optional<ClusterTag> tag = observation.tag();
+        if (tag.isEmpty()) {
+            return writeFirstTag(ClusterTag.of(view.id()), "the group has no tag that names it yet");
         }
-        return mark.get().forming()
-                ? writeFirstMark(mark.get().served(view.id()), "the group's tag still says that it is forming")
-                : overwriteMark(mark.get());
+        return tag.get().forming()
+                ? writeFirstTag(tag.get().served(view.id()), "the group's tag still says that it is forming")
+                : overwriteTag(tag.get());
     }
 
-    /** Two nodes may write the same mark. */
-    private Optional<Decision> writeFirstMark(ClusterMark mark, String why) {
-        return turn.hasCome(observation.continuity().unmarkedSince())
-                ? Optional.of(writeMark(mark, "the cluster has quorum, and " + why))
+    /** Two nodes may write the same tag. */
+    private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
+        return turn.hasCome(observation.continuity().untaggedSince())
+                ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }
 
     /** Only the leader's node does this. */
-    private Optional<Decision> overwriteMark(ClusterMark mark) {
-        boolean due = turn.leads() && policy.givesUp(mark.cluster()) && !mark.names(view.id());
+    private Optional<Decision> overwriteTag(ClusterTag tag) {
+        boolean due = turn.leads() && policy.givesUp(tag.cluster()) && !tag.names(view.id());
         return due && view.voters().stream().allMatch(view::healthy)
-                ? Optional.of(writeMark(
-                        mark.replacedBy(view.id()),
-                        "all voters are healthy, and --force-new-cluster gave up cluster " + mark.cluster()))
+                ? Optional.of(writeTag(
+                        tag.replacedBy(view.id()),
+                        "all voters are healthy, and --force-new-cluster gave up cluster " + tag.cluster()))
                 : Optional.empty();
     }
 
-    private Decision writeMark(ClusterMark mark, String why) {
-        return new WriteMark(mark, reason(Rule.MARK_GROUP, why));
+    private Decision writeTag(ClusterTag tag, String why) {
+        return new WriteTag(tag, reason(Rule.TAG_GROUP, why));
     }
 
     private Optional<Decision> completeLaunch() {

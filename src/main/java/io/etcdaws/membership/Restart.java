@@ -22,7 +22,7 @@ public final class Restart {
      * What a node knows without asking a peer.
      *
      * @param node this node; empty if the instance metadata cannot be read
-     * @param mark the group's mark; empty if there is none or AWS did not answer
+     * @param tag the group's tag; empty if there is none or AWS did not answer
      * @param endedEarly whether etcd exited soon after its last start, so that peers should be asked for the reason
      */
     public record Known(
@@ -30,7 +30,7 @@ public final class Restart {
             Optional<Node> node,
             DataDirectory data,
             PeersFileState peersFile,
-            Optional<ClusterMark> mark,
+            Optional<ClusterTag> tag,
             boolean endedEarly) {}
 
     /** Decides without asking a peer; empty if peers must be asked first. */
@@ -42,14 +42,14 @@ public final class Restart {
         if (copied.isPresent()) {
             return copied;
         }
-        if (isGivenUp(known.data(), policy) && known.mark().isEmpty()) {
+        if (isGivenUp(known.data(), policy) && known.tag().isEmpty()) {
             String why = "--force-new-cluster names the cluster of this node's data, and without the group's tag"
                     + " it is unknown whether that cluster was replaced";
             return Optional.of(new Refuse(
                     "to keep the data, run without --force-new-cluster. " + TO_GIVE_UP,
                     Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
         }
-        boolean mayBeReplaced = known.mark().stream().anyMatch(mark -> mayBeReplaced(known.data(), mark));
+        boolean mayBeReplaced = known.tag().stream().anyMatch(tag -> mayBeReplaced(known.data(), tag));
         if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced) {
             return Optional.empty();
         }
@@ -77,9 +77,9 @@ public final class Restart {
                         "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
     }
 
-    private static boolean mayBeReplaced(DataDirectory data, ClusterMark mark) {
-        boolean replacesAny = !mark.replaced().isEmpty() || mark.restore().isPresent();
-        return data.cluster().map(mark::replaces).orElse(replacesAny);
+    private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {
+        boolean replacesAny = !tag.replaced().isEmpty() || tag.restore().isPresent();
+        return data.cluster().map(tag::replaces).orElse(replacesAny);
     }
 
     /**

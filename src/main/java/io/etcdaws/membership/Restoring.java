@@ -1,9 +1,9 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterMark.Restore;
+import io.etcdaws.membership.ClusterTag.Restore;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Silent;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * One node restores a snapshot, and the old cluster never comes back beside the restored one.
  *
  * <ol>
- *   <li>The restoring node writes into the group's mark which cluster it restores, and that it is the one who does.
- *   <li>Every other node then stops its etcd, sets its data aside, and confirms that in the mark ({@link #decide}). But if the
- *       operator did not want to replace a cluster that serves, a node that sees one takes the mark back.
+ *   <li>The restoring node writes into the group's tag which cluster it restores, and that it is the one who does.
+ *   <li>Every other node then stops its etcd, sets its data aside, and confirms that in the tag ({@link #decide}). But if the
+ *       operator did not want to replace a cluster that serves, a node that sees one takes the tag back.
  *   <li>The restored cluster starts only when every other instance of the group has confirmed or is terminated ({@link #mayStart}).
  *       A node that has confirmed has no old data left, so no failure or restart can bring the old cluster back.
  *   <li>The other nodes join the restored cluster as new members.
@@ -38,15 +38,15 @@ public final class Restoring {
     // What every node does while a snapshot is restored.
 
     static Optional<Decision> decide(Found found, Observation observation, Policy policy) {
-        Optional<ClusterMark> mark = observation.mark();
-        Optional<Restore> restore = mark.flatMap(ClusterMark::restore);
-        if (restore.isEmpty() || isRestored(mark.get(), found, observation)) {
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<Restore> restore = tag.flatMap(ClusterTag::restore);
+        if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
             return Optional.empty();
         }
         if (found.serves() && !restore.get().replace()) {
-            return Optional.of(cancel(mark.get(), found, observation));
+            return Optional.of(cancel(tag.get(), found, observation));
         }
-        String cluster = mark.get().cluster();
+        String cluster = tag.get().cluster();
         if (observation.isSelf(restore.get().on())) {
             return Optional.of(Leaving.waitAndExtendHook(
                     "the restore on this node to finish",
@@ -62,16 +62,16 @@ public final class Restoring {
         return Restart.refuseDataWithoutLog(observation.dataDirectory())
                 .or(() -> Restart.refuseCopiedData(observation))
                 .or(() -> giveUpData(observation, policy, reason))
-                .or(() -> confirm(mark.get(), restore.get(), observation, reason));
+                .or(() -> confirm(tag.get(), restore.get(), observation, reason));
     }
 
-    private static Decision cancel(ClusterMark mark, Found found, Observation observation) {
-        InstanceId restores = mark.restore().orElseThrow().on();
-        Optional<ClusterMark> before = cancelled(mark, found);
+    private static Decision cancel(ClusterTag tag, Found found, Observation observation) {
+        InstanceId restores = tag.restore().orElseThrow().on();
+        Optional<ClusterTag> before = cancelled(tag, found);
         if (before.isPresent()) {
             String why = "cluster " + before.get().cluster() + " serves with quorum, which " + restores
                     + " does not see: its restore is cancelled";
-            return new WriteMark(before.get(), reason(why, observation));
+            return new WriteTag(before.get(), reason(why, observation));
         }
         Reason reason = reason("another cluster serves, which " + restores + " may not see", observation);
         return Wait.untilSafe(
@@ -79,19 +79,19 @@ public final class Restoring {
     }
 
     /**
-     * The mark without the restore if the cluster that it would replace still serves. An etcd that was started by
+     * The tag without the restore if the cluster that it would replace still serves. An etcd that was started by
      * mistake does not count.
      */
-    private static Optional<ClusterMark> cancelled(ClusterMark mark, Found found) {
+    private static Optional<ClusterTag> cancelled(ClusterTag tag, Found found) {
         return found.serving()
-                .filter(serving -> mark.replaced().isEmpty() || mark.replaced().contains(serving.toString()))
-                .map(mark::served);
+                .filter(serving -> tag.replaced().isEmpty() || tag.replaced().contains(serving.toString()))
+                .map(tag::served);
     }
 
     /** Whether the restored cluster serves, or this node has its data. */
-    private static boolean isRestored(ClusterMark mark, Found found, Observation observation) {
-        return found.serving().filter(mark::names).isPresent()
-                || observation.identity().stream().anyMatch(own -> mark.names(own.cluster()));
+    private static boolean isRestored(ClusterTag tag, Found found, Observation observation) {
+        return found.serving().filter(tag::names).isPresent()
+                || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
     }
 
     private static Optional<Decision> giveUpData(Observation observation, Policy policy, Reason reason) {
@@ -107,18 +107,18 @@ public final class Restoring {
     }
 
     private static Optional<Decision> confirm(
-            ClusterMark mark, Restore restore, Observation observation, Reason reason) {
+            ClusterTag tag, Restore restore, Observation observation, Reason reason) {
         InstanceId self = observation.self().id();
         if (!restore.fenced().contains(self)) {
             return Optional.of(
-                    observation.continuity().markRefused()
+                    observation.continuity().tagRefused()
                             ? new Refuse("allow autoscaling:CreateOrUpdateTags to the instances' role", reason)
-                            : new WriteMark(mark.withFenced(self, observation.group()), reason));
+                            : new WriteTag(tag.withFenced(self, observation.group()), reason));
         }
         if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
         }
-        String restored = "cluster " + mark.cluster() + " to serve";
+        String restored = "cluster " + tag.cluster() + " to serve";
         if (observation.group().mayReturn(restore.on())) {
             return Optional.of(Wait.forOthers(restored, reason));
         }
@@ -135,7 +135,7 @@ public final class Restoring {
 
     /** Why no restore may begin on this node, and the way out; empty if it may. */
     public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
-        Optional<Restore> underWay = observation.mark().flatMap(ClusterMark::restore);
+        Optional<Restore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
                 underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
         if (!observation.isExpected() && !repeated) {
@@ -190,7 +190,7 @@ public final class Restoring {
         return observation.hasPassed(RECOVERY, since);
     }
 
-    /** Old members that do not obey the group's mark, if they are a quorum. */
+    /** Old members that do not obey the group's tag, if they are a quorum. */
     private static List<String> membersOutside(Observation observation) {
         Optional<ClusterView> view = ClusterFinder.find(observation).view();
         List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
@@ -214,7 +214,7 @@ public final class Restoring {
 
     /**
      * Why no snapshot of that cluster may be restored: its old members may have been detached from the group, where they do not obey the
-     * group's mark. Empty if it may.
+     * group's tag. Empty if it may.
      *
      * @param members what answers where the snapshot's members were
      */
@@ -243,35 +243,35 @@ public final class Restoring {
         return new Refuse(wayOut, Rule.RESTORE_SNAPSHOT.because(why));
     }
 
-    /** The mark that the group has or should have now. A node that cannot write it must not stop anything. */
-    public static Optional<ClusterMark> presentMark(Observation observation) {
-        return observation.mark().or(() -> observation.identity().map(own -> ClusterMark.of(own.cluster())));
+    /** The tag that the group has or should have now. A node that cannot write it must not stop anything. */
+    public static Optional<ClusterTag> presentTag(Observation observation) {
+        return observation.tag().or(() -> observation.identity().map(own -> ClusterTag.of(own.cluster())));
     }
 
     /**
-     * The group's mark while this node restores that cluster. It replaces every cluster that is known here.
+     * The group's tag while this node restores that cluster. It replaces every cluster that is known here.
      *
      * @param replace whether the operator wants that although a cluster serves
      */
-    public static ClusterMark mark(ClusterId restored, Observation observation, boolean replace) {
-        Optional<ClusterMark> before = observation.mark();
-        Stream<String> marked =
-                before.stream().flatMap(mark -> Stream.concat(Stream.of(mark.cluster()), mark.replaced().stream()));
+    public static ClusterTag tag(ClusterId restored, Observation observation, boolean replace) {
+        Optional<ClusterTag> before = observation.tag();
+        Stream<String> tagged =
+                before.stream().flatMap(tag -> Stream.concat(Stream.of(tag.cluster()), tag.replaced().stream()));
         Stream<ClusterId> seen = Stream.concat(
                 observation.dataDirectory().cluster().stream(),
                 observation.group().clusters(observation.peers(), observation.self()).stream());
         List<String> replaced =
-                Stream.concat(seen.map(ClusterId::toString), marked).toList();
+                Stream.concat(seen.map(ClusterId::toString), tagged).toList();
         Restore restore = new Restore(observation.self().id(), List.of(), replace);
-        return new ClusterMark(restored.toString(), replaced, true, Optional.of(restore));
+        return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
     }
 
-    /** Whether the group's mark says that this node restores that cluster. */
+    /** Whether the group's tag says that this node restores that cluster. */
     public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
-                .mark()
-                .filter(mark -> mark.names(restored))
-                .flatMap(ClusterMark::restore)
+                .tag()
+                .filter(tag -> tag.names(restored))
+                .flatMap(ClusterTag::restore)
                 .filter(restore -> observation.isSelf(restore.on()))
                 .isPresent();
     }
@@ -289,9 +289,9 @@ public final class Restoring {
      * Whether the restored cluster may start.
      *
      * @param instances those that prevent it
-     * @param before the group's mark without the restore, if the restore is cancelled
+     * @param before the group's tag without the restore, if the restore is cancelled
      */
-    public record Start(Kind kind, List<String> instances, Optional<ClusterMark> before) {
+    public record Start(Kind kind, List<String> instances, Optional<ClusterTag> before) {
         private static final int CONFIRMED = 10;
 
         public enum Kind {
@@ -303,9 +303,9 @@ public final class Restoring {
             MUST_WAIT,
             /** The old cluster serves after all, and the operator did not want to replace it. */
             CANCELLED,
-            /** The group's mark does not name the restored cluster: not yet, or not any more. */
-            UNMARKED,
-            /** Another node restores, too, and marked the group later. */
+            /** The group's tag does not name the restored cluster: not yet, or not any more. */
+            UNTAGGED,
+            /** Another node restores, too, and tagged the group later. */
             OVERTAKEN
         }
 
@@ -324,15 +324,15 @@ public final class Restoring {
      * or is terminated. Silence proves nothing, and neither does a stopped etcd or instance: both may come back with their data.
      */
     public static Start mayStart(ClusterId restored, Observation observation) {
-        Optional<ClusterMark> mark = observation.mark();
-        Optional<Restore> restore = mark.flatMap(ClusterMark::restore);
+        Optional<ClusterTag> tag = observation.tag();
+        Optional<Restore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.filter(it -> !observation.isSelf(it.on())).isPresent()) {
             return new Start(Start.Kind.OVERTAKEN, List.of(restore.get().on().value()));
         }
         if (!isUnderWayHere(restored, observation)) {
-            return new Start(Start.Kind.UNMARKED, List.of());
+            return new Start(Start.Kind.UNTAGGED, List.of());
         }
-        Optional<ClusterMark> before = cancelled(mark.get(), ClusterFinder.find(observation));
+        Optional<ClusterTag> before = cancelled(tag.get(), ClusterFinder.find(observation));
         if (before.isPresent() && !restore.get().replace()) {
             return new Start(Start.Kind.CANCELLED, List.of(), before);
         }
@@ -350,7 +350,7 @@ public final class Restoring {
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);
     }
 
-    /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the mark. */
+    /** Whether it runs another cluster although it has confirmed: it may have formed one from an old answer of AWS, without the tag. */
     private static boolean runsOther(ClusterId restored, Instance instance, Observation observation) {
         return observation
                 .etcdOn(instance)

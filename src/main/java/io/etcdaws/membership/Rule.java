@@ -36,7 +36,7 @@ public enum Rule {
     /** A cluster exists but has no quorum. */
     WAIT_FOR_QUORUM,
     /** Record on the group which cluster it has, so that new nodes never form a second one. */
-    MARK_GROUP,
+    TAG_GROUP,
     /** Complete the launch hook of this instance. */
     COMPLETE_LAUNCH,
     /** Remove a member whose instance is gone. */

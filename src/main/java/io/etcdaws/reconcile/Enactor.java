@@ -18,7 +18,7 @@ import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Visitor;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Endpoint;
@@ -309,24 +309,24 @@ final class Enactor implements Visitor<Behavior<Command>> {
     // The auto scaling group.
 
     @Override
-    public Behavior<Command> on(WriteMark write) {
+    public Behavior<Command> on(WriteTag write) {
         rounds.setActivity("tagging the group");
-        String mark = write.mark().toString();
+        String tag = write.tag().toString();
         return rounds.awaitAction(
-                services.group().record(seen().self(), seen().group().name(), mark),
+                services.group().record(seen().self(), seen().group().name(), tag),
                 done -> {
                     log.info("{}", done);
                     return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), done);
                 },
-                failure -> onNotMarked(AwsFailure.unwrap(failure)));
+                failure -> onNotTagged(AwsFailure.unwrap(failure)));
     }
 
-    private Behavior<Command> onNotMarked(AwsFailure why) {
+    private Behavior<Command> onNotTagged(AwsFailure why) {
         if (why.retryable()) {
             return rounds.fail(RunResult.of(why));
         }
         log.warn("cannot tag the group with its cluster; trying again only after a restart: {}", why.getMessage());
-        run.situation().markRefused = true;
+        run.situation().tagRefused = true;
         return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), "the group could not be tagged");
     }
 

@@ -199,7 +199,7 @@ final class ObservationDraft {
         memory = memory.with(memory.periodic()
                 .withGroup(group(), readsOfLost(), policy)
                 .withLearners(learners(), now)
-                .withMark(group().clusterMark().filter(mark -> !mark.forming()).isPresent()));
+                .withTag(group().clusterTag().filter(tag -> !tag.forming()).isPresent()));
         return new Observation(
                 now,
                 self,
@@ -227,8 +227,8 @@ final class ObservationDraft {
                 periodic.lost(),
                 idle,
                 periodic.overdue(),
-                periodic.unmarkedSince(),
-                situation.markRefused,
+                periodic.untaggedSince(),
+                situation.tagRefused,
                 state.isPresent() && state.equals(situation.handled),
                 situation.transferred);
     }

@@ -3,7 +3,7 @@ package io.etcdaws.reconcile;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.MetadataReader;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Node;
@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Lets etcd start with this node's own data, without asking any peer. It asks AWS briefly, and starts even without an
- * answer; only the group's mark could forbid it.
+ * answer; only the group's tag could forbid it.
  *
  * @param otherwise the next step if such a start is not known to be safe
  */
@@ -55,8 +55,8 @@ record OwnDataStart(Run run, Enactor enactor, LocalFiles.Found files, Supplier<B
         situation.instance = self.map(Node::id).or(files::machine);
         Optional<Decision> decided = situation.instance.flatMap(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
-            Optional<ClusterMark> mark = situation.group.flatMap(Group::clusterMark);
-            var known = new Restart.Known(instance, self, files.dataDirectory(), peersFile, mark, etcdEndedEarly);
+            Optional<ClusterTag> tag = situation.group.flatMap(Group::clusterTag);
+            var known = new Restart.Known(instance, self, files.dataDirectory(), peersFile, tag, etcdEndedEarly);
             return Restart.decideWithoutPeers(known, run.policy());
         });
         if (decided.isEmpty()) {

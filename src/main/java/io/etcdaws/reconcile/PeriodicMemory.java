@@ -26,14 +26,14 @@ import java.util.stream.Collectors;
  * @param lost instances that disappeared at once and are not confirmed to be gone
  * @param learners the progress of each learner
  * @param overdue a change that is another node's turn to make
- * @param unmarkedSince since when only the group's mark has been missing
+ * @param untaggedSince since when only the group's tag has been missing
  */
 record PeriodicMemory(
         Set<InstanceId> believed,
         Map<InstanceId, Sighting> lost,
         Map<MemberId, Progress> learners,
         Optional<Overdue> overdue,
-        Optional<Instant> unmarkedSince) {
+        Optional<Instant> untaggedSince) {
     /**
      * The progress of a learner.
      *
@@ -70,12 +70,12 @@ record PeriodicMemory(
             missing.put(id, sighting(id, Optional.ofNullable(reads.get(id))));
         }
         return GroupLoss.confirmed(missing, policy)
-                ? new PeriodicMemory(expected(group), Map.of(), learners, overdue, unmarkedSince)
-                : new PeriodicMemory(believed, missing, learners, overdue, unmarkedSince);
+                ? new PeriodicMemory(expected(group), Map.of(), learners, overdue, untaggedSince)
+                : new PeriodicMemory(believed, missing, learners, overdue, untaggedSince);
     }
 
-    PeriodicMemory withMark(boolean marked) {
-        return new PeriodicMemory(believed, lost, learners, overdue, marked ? Optional.empty() : unmarkedSince);
+    PeriodicMemory withTag(boolean tagged) {
+        return new PeriodicMemory(believed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private Sighting sighting(InstanceId id, Optional<Sighting> read) {
@@ -96,11 +96,11 @@ record PeriodicMemory(
             Progress before = learners.get(learner);
             progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
         });
-        return new PeriodicMemory(believed, lost, progress, overdue, unmarkedSince);
+        return new PeriodicMemory(believed, lost, progress, overdue, untaggedSince);
     }
 
     PeriodicMemory withDecision(Decision decision, Instant now) {
-        return new PeriodicMemory(believed, lost, learners, overdue(decision, now), unmarkedSince(decision, now));
+        return new PeriodicMemory(believed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {
@@ -110,10 +110,10 @@ record PeriodicMemory(
                 : Optional.empty();
     }
 
-    private Optional<Instant> unmarkedSince(Decision decision, Instant now) {
+    private Optional<Instant> untaggedSince(Decision decision, Instant now) {
         return switch (decision.reason().rule()) {
-            case NO_CHANGE_NEEDED -> unmarkedSince.or(() -> Optional.of(now));
-            case MARK_GROUP -> unmarkedSince;
+            case NO_CHANGE_NEEDED -> untaggedSince.or(() -> Optional.of(now));
+            case TAG_GROUP -> untaggedSince;
             default -> Optional.empty();
         };
     }

@@ -25,7 +25,7 @@ final class Situation {
     Optional<Notice> notice = Optional.empty();
     Instant noticedAt = Instant.MAX;
     boolean settled;
-    boolean markRefused;
+    boolean tagRefused;
     boolean transferred;
 
     boolean isTerminating() {

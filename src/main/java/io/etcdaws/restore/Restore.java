@@ -2,7 +2,7 @@ package io.etcdaws.restore;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Node;
@@ -29,21 +29,21 @@ import java.util.stream.Collectors;
  *
  * <ol>
  *   <li>wait until the old cluster has had time to recover;
- *   <li>write the group's present mark again, which shows that this node may write it;
+ *   <li>write the group's present tag again, which shows that this node may write it;
  *   <li>make a new data directory from the snapshot, beside the present one;
- *   <li>write into the mark that this node restores that cluster, so that all others give up their data;
+ *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
  *   <li>wait until no other node can start the old cluster any more, see {@link Restoring};
  *   <li>put the new data in place. etcd's unit then starts by itself;
- *   <li>wait until the cluster serves, and complete the mark.
+ *   <li>wait until the cluster serves, and complete the tag.
  * </ol>
  *
  * <p>If a run is interrupted after the fourth step, the same command continues with the data that is prepared. Before that, it begins
  * anew.
  */
 public final class Restore {
-    /** After this time the group's mark was not late, but was overwritten by another node. */
-    private static final Duration TIME_TO_SEE_MARK = Duration.ofSeconds(5);
+    /** After this time the group's tag was not late, but was overwritten by another node. */
+    private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -120,11 +120,11 @@ public final class Restore {
         }
     }
 
-    /** Whether an interrupted run has put that data in place. Another node may have completed the group's mark since. */
+    /** Whether an interrupted run has put that data in place. Another node may have completed the group's tag since. */
     private boolean isPlaced(ClusterId own, Observation seen) {
-        boolean marked =
-                seen.group().clusterMark().filter(mark -> mark.names(own)).isPresent();
-        return Restoring.isUnderWayHere(own, seen) || (marked && data.isPlaced() && serves(own, seen));
+        boolean tagged =
+                seen.group().clusterTag().filter(tag -> tag.names(own)).isPresent();
+        return Restoring.isUnderWayHere(own, seen) || (tagged && data.isPlaced() && serves(own, seen));
     }
 
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
@@ -166,9 +166,9 @@ public final class Restore {
 
     private void restore(Source source) throws CommandFailed, IOException {
         Observation seen = request.replace() ? requireMayBegin() : awaitLoss();
-        Optional<ClusterMark> present = Restoring.presentMark(seen);
+        Optional<ClusterTag> present = Restoring.presentTag(seen);
         if (present.isPresent()) {
-            site.writeMark(present.get(), seen);
+            site.writeTag(present.get(), seen);
         }
         sources.fetch(source, seen);
         ClusterId restored = prepare(source, seen.self());
@@ -187,7 +187,7 @@ public final class Restore {
         return seen;
     }
 
-    /** Prepares the data, and marks the group. If that fails, this node keeps its own data. */
+    /** Prepares the data, and tags the group. If that fails, this node keeps its own data. */
     private ClusterId prepare(Source source, Node self) throws CommandFailed, IOException {
         try {
             Path file = source.file();
@@ -226,10 +226,10 @@ public final class Restore {
         return kept;
     }
 
-    /** Marks the group. While the data was prepared, another restore may have begun. */
+    /** Tags the group. While the data was prepared, another restore may have begun. */
     private void claim(ClusterId restored) throws CommandFailed {
         Observation seen = requireMayBegin();
-        site.writeMark(Restoring.mark(restored, seen, request.replace()), seen);
+        site.writeTag(Restoring.tag(restored, seen, request.replace()), seen);
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
@@ -254,7 +254,7 @@ public final class Restore {
     /** Waits until no other node can start the old cluster any more. */
     private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
         Instant deadline = site.now().plus(request.timeout());
-        Instant marked = site.now();
+        Instant tagged = site.now();
         String told = "";
         Observation seen = site.look();
         Restoring.Start start = Restoring.mayStart(restored, seen);
@@ -270,15 +270,15 @@ public final class Restore {
                             "another restore has begun on " + instances + " and continues there; this one ends");
                 case CANCELLED -> {
                     if (!request.replace()) {
-                        site.writeMark(start.before().orElseThrow(), seen);
+                        site.writeTag(start.before().orElseThrow(), seen);
                     }
                     cancelOrClaimAgain(restored, self); // An earlier run may have lacked --replace.
                     yield told;
                 }
-                case UNMARKED -> {
-                    if (site.now().isAfter(marked.plus(TIME_TO_SEE_MARK))) {
+                case UNTAGGED -> {
+                    if (site.now().isAfter(tagged.plus(TIME_TO_SEE_TAG))) {
                         cancelOrClaimAgain(restored, self); // Another node has cancelled it.
-                        marked = site.now();
+                        tagged = site.now();
                     }
                     yield told;
                 }
@@ -323,7 +323,7 @@ public final class Restore {
             pause(began.plus(request.timeout()), "etcd does not serve the restored data; see its log");
             seen = site.look();
         }
-        site.writeMark(Restoring.mark(restored, seen, false).served(restored), seen);
+        site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
         saveFirst(seen);
         site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.

@@ -1,7 +1,7 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.reconcile.CommandFailed;
@@ -18,7 +18,7 @@ public interface Site {
     /** Observes the group, its peers and this node as they are now. */
     Observation look() throws CommandFailed;
 
-    void writeMark(ClusterMark mark, Observation observation) throws CommandFailed;
+    void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
 
     PeerState probe(Address address);
 

@@ -2,7 +2,7 @@ package io.etcdaws.restore;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.DataVersion;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.Observation;
@@ -34,7 +34,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
 
     /** The data to restore. Shows the operator what it is, and what is newer. */
     Source choose(Observation seen) throws CommandFailed, IOException {
-        Optional<ClusterMark> mark = seen.group().clusterMark();
+        Optional<ClusterTag> tag = seen.group().clusterTag();
         Optional<Source> own = own(seen);
         Source source = find(seen, own);
         site.say("Data to restore: " + source);
@@ -46,7 +46,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                     "etcd does not run here. If it was killed, the last writes before that may be missing. To include them, let etcd"
                             + " start first: systemctl start etcd");
         }
-        own.filter(it -> it.version().isNewerThan(source.version(), mark))
+        own.filter(it -> it.version().isNewerThan(source.version(), tag))
                 .ifPresent(newer -> site.say("Later changes that will be lost: " + newer));
         if (!tool.raisesRevisions()) {
             site.say(
@@ -99,12 +99,12 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
 
     /** The latest snapshot, or this node's own data if that is newer and the operator does not want to go back in time. */
     private Source latest(Observation seen, Optional<Source> own) throws CommandFailed, IOException {
-        Optional<ClusterMark> mark = seen.group().clusterMark();
-        Optional<Source> stored = latestStored(seen, mark);
+        Optional<ClusterTag> tag = seen.group().clusterTag();
+        Optional<Source> stored = latestStored(seen, tag);
         boolean goesBack = request.replace() || request.until().isPresent();
         return own.map(it -> stored.map(it::withMembersOf).orElse(it))
                 .filter(it -> !goesBack)
-                .filter(it -> stored.filter(other -> !it.version().isNewerThan(other.version(), mark))
+                .filter(it -> stored.filter(other -> !it.version().isNewerThan(other.version(), tag))
                         .isEmpty())
                 .or(() -> stored)
                 .orElseThrow(() -> new CommandFailed(
@@ -115,10 +115,10 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                                         : "no such snapshot is in snapshot.location")));
     }
 
-    private Optional<Source> latestStored(Observation seen, Optional<ClusterMark> mark) throws IOException {
+    private Optional<Source> latestStored(Observation seen, Optional<ClusterTag> tag) throws IOException {
         Optional<Snapshots> snapshots = site.snapshots(seen);
         List<SnapshotId> all = snapshots.isEmpty() ? List.of() : snapshots.get().list();
-        for (ClusterId cluster : DataVersion.newestFirst(all, mark)) {
+        for (ClusterId cluster : DataVersion.newestFirst(all, tag)) {
             Optional<Source> latest = Optional.empty();
             for (SnapshotId id : all) {
                 latest = id.cluster().equals(cluster) ? later(latest, stored(id, seen)) : latest;

@@ -30,7 +30,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
     }
 
     @Test
-    void recordsTheMarkOnTheGroupAlone() {
+    void recordsTheTagOnTheGroupAlone() {
         answer("CreateOrUpdateTags", autoScalingResult("CreateOrUpdateTags", ""));
         assertEquals("tagged group etcd with etcd-aws:cluster-id=cafe", get(act("CreateOrUpdateTags")));
         Map<String, String> call = calls("CreateOrUpdateTags").get(0);

@@ -12,7 +12,7 @@ import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.aws.GroupSource.Found;
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
@@ -40,7 +40,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     private static final String GROUPS = "DescribeAutoScalingGroups";
     private static final String EC2 = "DescribeInstances";
     private static final String PEERS = tag("role", "peers");
-    private static final String MARK = tag("etcd-aws:cluster-id", "cafe");
+    private static final String TAG = tag("etcd-aws:cluster-id", "cafe");
 
     @BeforeEach
     void answerWithTwoInstances() {
@@ -51,9 +51,9 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void findsItsOwnGroupAlsoWithAnInstanceThatEc2DoesNotKnow() {
-        groupsAre(group("etcd", 3, PEERS + MARK, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
+        groupsAre(group("etcd", 3, PEERS + TAG, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"), notFound(3, "Pending", "c"));
-        assertEquals(new Group("etcd", 3, all, Optional.of(ClusterMark.parse("cafe"))), get(scan()));
+        assertEquals(new Group("etcd", 3, all, Optional.of(ClusterTag.parse("cafe"))), get(scan()));
     }
 
     @Test
@@ -201,9 +201,9 @@ class AwsGroupSourceTest extends AwsApiFixture {
     @Test
     void rescansWithOneCall() {
         Group known = get(scan());
-        groupsAre(group("etcd", 3, MARK, inService(1), listed(2, "Terminating:Wait")));
+        groupsAre(group("etcd", 3, TAG, inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"));
-        assertEquals(Optional.of(new Group("etcd", 3, all, Optional.of(ClusterMark.parse("cafe")))), rescan(known));
+        assertEquals(Optional.of(new Group("etcd", 3, all, Optional.of(ClusterTag.parse("cafe")))), rescan(known));
         assertEquals(3 + 1, server.requests().size());
         assertEquals("etcd", calls(GROUPS).get(1).get("AutoScalingGroupNames.member.1"));
     }

@@ -67,7 +67,7 @@ final class SettingsTest {
             etcd.change-attempts          | 2                     | reconcile.refusals             | 30 -> 2
             group.name                    |                       | aws.groupName                  | none -> none
             group.ip-family               | ipv6                  | aws.ipFamily                   | AUTO -> IPV6
-            group.cluster-tag             | etcd:blue             | aws.clusterMarkTag             | etcd-aws:cluster-id -> etcd:blue
+            group.cluster-tag             | etcd:blue             | aws.clusterTagKey             | etcd-aws:cluster-id -> etcd:blue
             group.launch-hook             | launching             | aws.launchHook                 | etcd-aws-launch -> launching
             group.terminate-hook          | terminating           | aws.terminateHook              | etcd-aws-terminate -> terminating
             proxy.group                   | masters               | aws.proxyGroup                 | none -> masters

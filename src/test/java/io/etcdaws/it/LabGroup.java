@@ -144,7 +144,7 @@ final class LabGroup {
         return members;
     }
 
-    /** The cluster id that a node reports, in the format of the logs and the group's mark. */
+    /** The cluster id that a node reports, in the format of the logs and the group's tag. */
     static String clusterId(LabNode node) {
         JsonObject status =
                 EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();

@@ -51,7 +51,7 @@ class RestoreIT extends WholeProgramTest {
         LiveGroup live = live(groupOf(3)).formed();
         LabNode first = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
-        Awaitility.await("the mark").until(() -> !live.group().cloud().tags().isEmpty());
+        Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());
         first.etcdctl("put", "kept", "yes").succeeded();
         String snapshot = directory.resolve("snapshot.db").toString();
         first.run("snapshot", "save", snapshot).succeeded();

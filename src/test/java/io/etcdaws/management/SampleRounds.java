@@ -10,7 +10,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Continuity;
@@ -95,7 +95,7 @@ public final class SampleRounds {
         states.forEach(state -> peers.put(address(peers.size() + 1), state));
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
-        Group group = new Group("etcd", 3, instances, Optional.of(ClusterMark.of(CLUSTER)));
+        Group group = new Group("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
         Continuity known =
                 new Continuity(false, empty(), notice, T0, Map.of(), Map.of(), empty(), empty(), false, false, false);
         return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)

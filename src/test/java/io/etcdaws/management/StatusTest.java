@@ -19,7 +19,7 @@ import com.google.gson.JsonParser;
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.HoldLifecycle;
@@ -115,8 +115,8 @@ class StatusTest {
         assertTrue(field(left, "change").startsWith("remove i-0000000c"));
         assertEquals("terminating", field(hold, "transition"));
         assertEquals("existing", field(converged(healthy()).decision().orElseThrow(), "initialClusterState"));
-        Decision mark = new Decision.WriteMark(ClusterMark.of(Samples.CLUSTER), reason(Rule.MARK_GROUP));
-        assertEquals("c1", field(mark, "mark"));
+        Decision tag = new Decision.WriteTag(ClusterTag.of(Samples.CLUSTER), reason(Rule.TAG_GROUP));
+        assertEquals("c1", field(tag, "tag"));
         ClusterView view = SeenCluster.in(healthy()).orElseThrow().view();
         assertEquals("move-leadership", field(new Decision.TransferLeadership(Samples.B, view, hold.reason()), "kind"));
     }

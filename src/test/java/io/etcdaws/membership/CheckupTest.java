@@ -94,7 +94,7 @@ class CheckupTest {
         assertFails(scene().peer("c", "serving version 3.6.7 no-quorum"), "nodes: open port 2380 between");
         assertFails(scene().peer("c", "serving version 3.4.38"), "versions: upgrade all members to");
         assertFails(scene().peer("c", "serving version 3.6.4"), "versions: upgrade etcd to 3.4.38,");
-        assertFails(scene().mark("c2"), "mark: if the data of");
+        assertFails(scene().tag("c2"), "tag: if the data of");
         assertFails(
                 scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
                 "nodes: open port 2380 between",

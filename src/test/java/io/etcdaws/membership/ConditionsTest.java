@@ -162,25 +162,25 @@ class ConditionsTest {
     }
 
     @Test
-    void aMarkOfAnotherClusterIsReported() {
-        Scene scene = scene(A, B, C).mark("c2");
-        has(Kind.MARK_DIFFERS, "cluster c2, but cluster c1 serves", "c1 replaces c2", scene);
+    void aTagOfAnotherClusterIsReported() {
+        Scene scene = scene(A, B, C).tag("c2");
+        has(Kind.TAG_DIFFERS, "cluster c2, but cluster c1 serves", "c1 replaces c2", scene);
         hasNot(
-                Kind.MARK_DIFFERS,
-                scene("a voter silent", "b voter silent", "c voter silent").mark("c2"));
+                Kind.TAG_DIFFERS,
+                scene("a voter silent", "b voter silent", "c voter silent").tag("c2"));
     }
 
     @Test
-    void aRefusedMarkIsReported() {
-        Scene scene = scene(A, B, C).set("mark-refused", "true");
-        has(Kind.MARK_REFUSED, "group etcd", "autoscaling:CreateOrUpdateTags", scene);
+    void aRefusedTagIsReported() {
+        Scene scene = scene(A, B, C).set("tag-refused", "true");
+        has(Kind.TAG_REFUSED, "group etcd", "autoscaling:CreateOrUpdateTags", scene);
     }
 
     @Test
     void aProxyReportsClustersOnly() {
         Scene scene = scene("a leader", "b leader cluster c2")
-                .set("mark-refused", "true")
-                .mark("c3")
+                .set("tag-refused", "true")
+                .tag("c3")
                 .set("role", "proxy");
         assertEquals(
                 List.of(Kind.SEVERAL_CLUSTERS),
@@ -195,11 +195,11 @@ class ConditionsTest {
                 .peers("b serving, c serving")
                 .sighting("b", "- not-found outside 1h 9")
                 .sighting("c", "- not-found outside 1h 9")
-                .mark("c9")
-                .set("mark-refused", "true");
+                .tag("c9")
+                .set("tag-refused", "true");
         List<Condition> found = conditions(scene);
         assertEquals(
-                "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES MARK_DIFFERS MARK_REFUSED",
+                "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES TAG_DIFFERS TAG_REFUSED",
                 found.stream().map(one -> one.kind().name()).collect(Collectors.joining(" ")));
         assertTrue(found.get(0).message().startsWith("ape"));
         assertTrue(found.stream()

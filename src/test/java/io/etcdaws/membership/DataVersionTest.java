@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DataVersionTest {
     private static final ClusterId OLD = new ClusterId(0xc1);
     private static final ClusterId PRESENT = new ClusterId(0xc2);
-    private static final Optional<ClusterMark> MARK = Optional.of(ClusterMark.parse("c2 replaces c1"));
+    private static final Optional<ClusterTag> TAG = Optional.of(ClusterTag.parse("c2 replaces c1"));
     private static final Instant NOON = Instant.parse("2026-01-31T12:00:00Z");
 
     private static DataVersion version(ClusterId cluster, long revision, int minute) {
@@ -28,12 +28,12 @@ class DataVersionTest {
 
     @Test
     void aRestoredClusterIsNewerThanTheOneItReplaced() {
-        assertTrue(version(PRESENT, 3, 0).isNewerThan(version(OLD, 99, 10), MARK));
-        assertFalse(version(OLD, 99, 10).isNewerThan(version(PRESENT, 3, 0), MARK));
+        assertTrue(version(PRESENT, 3, 0).isNewerThan(version(OLD, 99, 10), TAG));
+        assertFalse(version(OLD, 99, 10).isNewerThan(version(PRESENT, 3, 0), TAG));
     }
 
     @Test
-    void withoutAMarkTheLaterOneIsNewer() {
+    void withoutATagTheLaterOneIsNewer() {
         assertTrue(version(OLD, 1, 10).isNewerThan(version(PRESENT, 99, 0), Optional.empty()));
     }
 
@@ -42,7 +42,7 @@ class DataVersionTest {
         SnapshotId lastOfOld = new SnapshotId(OLD, NOON.plus(Duration.ofMinutes(5)));
         SnapshotId first = new SnapshotId(PRESENT, NOON);
         SnapshotId second = new SnapshotId(PRESENT, NOON.plus(Duration.ofMinutes(30)));
-        assertEquals(List.of(PRESENT, OLD), DataVersion.newestFirst(List.of(first, lastOfOld, second), MARK));
+        assertEquals(List.of(PRESENT, OLD), DataVersion.newestFirst(List.of(first, lastOfOld, second), TAG));
         assertEquals(List.of(OLD, PRESENT), DataVersion.newestFirst(List.of(first, lastOfOld), Optional.empty()));
     }
 }

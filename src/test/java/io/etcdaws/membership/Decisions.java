@@ -10,7 +10,7 @@ import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.MembershipChange.Add;
@@ -89,7 +89,7 @@ public final class Decisions {
         if (decision instanceof TransferLeadership move) {
             return "transfer leadership to " + letter(move.to().id());
         }
-        return decision instanceof WriteMark write ? "write mark " + write.mark() : kind(decision);
+        return decision instanceof WriteTag write ? "write tag " + write.tag() : kind(decision);
     }
 
     static void assertDecides(String expected, Scene scene) {

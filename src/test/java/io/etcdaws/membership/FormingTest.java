@@ -35,7 +35,7 @@ class FormingTest {
             # A TLS error, an HTTP error or a disabled API means that etcd is running, also on a leaving instance.
             c rejected                                  | wait until safe | correct etcd.tls
             c not-serving; d rejected, Terminating:Wait | wait until safe | i-0000000d at 10.0.0.4
-            # The cluster may have lost its quorum before it had marked the group.
+            # The cluster may have lost its quorum before it had tagged the group.
             c not-serving; d not-serving, Terminating   | wait until safe | may have the data of a cluster that formed shortly before
             """)
     void waitsForAPeerThatMayBelongToACluster(String peers, String decided, String reason) {

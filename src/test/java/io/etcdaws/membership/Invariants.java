@@ -11,7 +11,7 @@ import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.InitialCluster.State;
@@ -36,12 +36,12 @@ import java.util.stream.Stream;
 
 /** What must hold for every decision in every {@link World}. Nothing here may use the helpers of the rules. */
 final class Invariants {
-    private static final Set<Rule> AFTER_MARKING = EnumSet.range(Rule.REMOVE_DEAD_MEMBER, Rule.NO_CHANGE_NEEDED);
+    private static final Set<Rule> AFTER_TAGGING = EnumSet.range(Rule.REMOVE_DEAD_MEMBER, Rule.NO_CHANGE_NEEDED);
     private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
     private static final Set<Rule> PERIODIC_ONLY = Set.of(
             Rule.LEAVE_CLUSTER,
             Rule.CONFIRM_GROUP_LOSS,
-            Rule.MARK_GROUP,
+            Rule.TAG_GROUP,
             Rule.COMPLETE_LAUNCH,
             Rule.PROMOTE_LEARNER,
             Rule.REMOVE_STUCK_LEARNER,
@@ -82,7 +82,7 @@ final class Invariants {
         all.checkTurns();
         all.checkLeaving();
         all.checkHooks();
-        all.checkMark();
+        all.checkTag();
         all.checkData();
         all.checkPeersFile();
         all.checkForming();
@@ -202,9 +202,9 @@ final class Invariants {
         if (!periodic || !known.settled() || !serves || rule == Rule.LEAVE_CLUSTER) {
             return;
         }
-        if (decision instanceof WriteMark) {
-            boolean takesOver = !isMarked() && world.isTurnOf(own.get(), world.firstLeader(), known.unmarkedSince());
-            require("expected nodes mark the group in turn", isExpected() && (leads() || takesOver));
+        if (decision instanceof WriteTag) {
+            boolean takesOver = !isTagged() && world.isTurnOf(own.get(), world.firstLeader(), known.untaggedSince());
+            require("expected nodes tag the group in turn", isExpected() && (leads() || takesOver));
         }
         if (decision instanceof ChangeMembership made) {
             Optional<Overdue> overdue = known.overdue().filter(it -> it.change().equals(made.change()));
@@ -250,17 +250,17 @@ final class Invariants {
         }
     }
 
-    private void checkMark() {
-        if (AFTER_MARKING.contains(rule) && !isMarked() && !seen.continuity().markRefused() && isExpected()) {
+    private void checkTag() {
+        if (AFTER_TAGGING.contains(rule) && !isTagged() && !seen.continuity().tagRefused() && isExpected()) {
             boolean firstLeader =
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
-            require("the leader's node marks the group first", !firstLeader);
+            require("the leader's node tags the group first", !firstLeader);
         }
-        if (decision instanceof WriteMark write && !replacesGivenUpCluster()) {
-            ClusterId named = ClusterId.parseHex(write.mark().cluster());
-            require("a mark names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
+        if (decision instanceof WriteTag write && !replacesGivenUpCluster()) {
+            ClusterId named = ClusterId.parseHex(write.tag().cluster());
+            require("a tag names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
             boolean forced = policy.givenUp().isPresent() && world.allVotersAreHealthy();
-            require("a mark is overwritten only if the operator wants that", !isMarked() || forced);
+            require("a tag is overwritten only if the operator wants that", !isTagged() || forced);
         }
     }
 
@@ -298,7 +298,7 @@ final class Invariants {
         if (!world.peers(PeerState.MemberWithData.class).isEmpty()) {
             return own.isPresent();
         }
-        if (hasData || (isMarked() && policy.givenUp().isEmpty())) {
+        if (hasData || (isTagged() && policy.givenUp().isEmpty())) {
             return false;
         }
         List<PeerState.Forming> forming = world.peers(PeerState.Forming.class);
@@ -407,8 +407,8 @@ final class Invariants {
     }
 
     private boolean replacesGivenUpCluster() {
-        return decision instanceof WriteMark write
-                && policy.givenUp().filter(write.mark().replaced()::contains).isPresent();
+        return decision instanceof WriteTag write
+                && policy.givenUp().filter(write.tag().replaced()::contains).isPresent();
     }
 
     private <T> Set<T> inFile(Function<Entry, T> part) {
@@ -448,8 +448,8 @@ final class Invariants {
         return periodic && notice.isPresent() && !isAtRisk();
     }
 
-    private boolean isMarked() {
-        return seen.group().clusterMark().isPresent();
+    private boolean isTagged() {
+        return seen.group().clusterTag().isPresent();
     }
 
     private boolean isScaledToZero() {

@@ -59,7 +59,7 @@ class LeavingTest {
     void letsAnInstanceEndThatARestoreWaitsFor() {
         Scene scene = scene(Kind.TERMINATING, "a not-serving, Terminating:Wait", "b not-serving")
                 .data("unknown")
-                .mark("restoring c2 on i-0000000b replaces c1");
+                .tag("restoring c2 on i-0000000b replaces c1");
         assertFalse(Leaving.keepsInstance(scene.observation().group(), Optional.of(scene.decide())));
     }
 

@@ -91,21 +91,21 @@ class PeriodicRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            # The marked cluster may hold the real data.
-            a | mark         | c2
+            # The tagged cluster may hold the real data.
+            a | tag         | c2
             # AWS's refusal is reported once, and everything else still works.
-            a | mark-refused | true
-            # Only one node needs to write the mark, so the others wait for the leader's node.
-            b | unmarked-for | 9s
+            a | tag-refused | true
+            # Only one node needs to write the tag, so the others wait for the leader's node.
+            b | untagged-for | 9s
             """)
-    void doesNotMarkTheGroup(String self, String key, String value) {
+    void doesNotTagTheGroup(String self, String key, String value) {
         Scene scene = Scene.of(self).settled().nodes("a leader", "b voter", "c voter");
         assertDecides("no-change-needed", "converged", "are healthy", scene.set(key, value));
         assertEquals(Stream.of("a", "b", "c").map(Scenario::fileEntry).toList(), Decisions.file(scene.decide()));
     }
 
     @Test
-    void doesNotRewriteTheMarkOfTheSameClusterWhenForced() {
+    void doesNotRewriteTheTagOfTheSameClusterWhenForced() {
         Scene scene = scene("a leader", "b voter", "c voter");
         decides("no-change-needed: converged", scene.set("force-new-cluster", "c1"));
     }

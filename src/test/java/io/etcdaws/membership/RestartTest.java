@@ -34,16 +34,16 @@ class RestartTest {
     }
 
     @Test
-    void ownDataStartsDespiteAForgottenForceFlagIfTheMarkStillNamesItsCluster() {
+    void ownDataStartsDespiteAForgottenForceFlagIfTheTagStillNamesItsCluster() {
         Scene scene = Scene.of("a").nodes("a not-serving").set("force-new-cluster", "c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
-        Function<Optional<ClusterMark>, Decision> withMark = mark -> Restart.decideWithoutPeers(
-                        new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, mark, false),
+        Function<Optional<ClusterTag>, Decision> withTag = tag -> Restart.decideWithoutPeers(
+                        new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, tag, false),
                         scene.policy())
                 .orElseThrow();
 
-        assertInstanceOf(Decision.KeepPeersFile.class, withMark.apply(Optional.of(ClusterMark.parse("c1"))));
-        assertInstanceOf(Decision.Refuse.class, withMark.apply(Optional.empty()));
+        assertInstanceOf(Decision.KeepPeersFile.class, withTag.apply(Optional.of(ClusterTag.parse("c1"))));
+        assertInstanceOf(Decision.Refuse.class, withTag.apply(Optional.empty()));
     }
 }

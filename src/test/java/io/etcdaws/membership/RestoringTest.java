@@ -32,20 +32,20 @@ class RestoringTest {
 
     @Test
     void startsWhenAllOthersHaveConfirmedThatTheyHoldNoOldData() {
-        Scene scene = scene("b", "c").mark("restoring c2 on i-0000000a fenced i-0000000b i-0000000c replaces c1");
+        Scene scene = scene("b", "c").tag("restoring c2 on i-0000000a fenced i-0000000b i-0000000c replaces c1");
         assertEquals(Kind.ALLOWED, start(scene).kind());
     }
 
     @Test
     void waitsForANodeThatHasFormedAnotherClusterSinceItConfirmed() {
         Scene scene = scene("b").peer("b", "holds-data");
-        scene.mark("restoring c2 on i-0000000a fenced i-0000000b replaces c1");
+        scene.tag("restoring c2 on i-0000000a fenced i-0000000b replaces c1");
         assertEquals(Kind.MUST_WAIT, start(scene).kind());
     }
 
     @Test
     void startsAloneIfThereIsNobodyElse() {
-        Scene alone = scene().mark("restoring c2 on i-0000000a");
+        Scene alone = scene().tag("restoring c2 on i-0000000a");
         assertTrue(start(alone).isAllowedAfter(1));
         Restoring.Start lacking = start(alone.desired(2));
         assertFalse(lacking.isAllowedAfter(1), "the answer of AWS may be incomplete");
@@ -63,7 +63,7 @@ class RestoringTest {
             })
     void waitsForEveryInstanceThatMayStillStartEtcd(String state) {
         Scene scene = scene("b " + state)
-                .mark("restoring c2 on i-0000000a replaces c1")
+                .tag("restoring c2 on i-0000000a replaces c1")
                 .peer("b", "not-serving");
         Restoring.Start wait = start(scene);
         assertEquals(Kind.MUST_WAIT, wait.kind());
@@ -72,19 +72,19 @@ class RestoringTest {
 
     @Test
     void doesNotWaitForATerminatedInstance() {
-        Scene scene = scene("b Terminating terminated").mark("restoring c2 on i-0000000a replaces c1");
+        Scene scene = scene("b Terminating terminated").tag("restoring c2 on i-0000000a replaces c1");
         assertTrue(start(scene).isAllowedAfter(10));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"c1", "restoring c3 on i-0000000a fenced i-0000000b", "c2"})
-    void doesNotStartWhileTheMarkSaysSomethingElse(String mark) {
-        assertEquals(Kind.UNMARKED, start(scene("b").mark(mark)).kind());
+    void doesNotStartWhileTheTagSaysSomethingElse(String tag) {
+        assertEquals(Kind.UNTAGGED, start(scene("b").tag(tag)).kind());
     }
 
     @Test
-    void givesWayToARestoreThatMarkedTheGroupLater() {
-        Scene scene = scene("b").mark("restoring c3 on i-0000000b fenced i-0000000a replaces c1");
+    void givesWayToARestoreThatTaggedTheGroupLater() {
+        Scene scene = scene("b").tag("restoring c3 on i-0000000b fenced i-0000000a replaces c1");
         assertEquals(new Restoring.Start(Kind.OVERTAKEN, List.of("i-0000000b"), Optional.empty()), start(scene));
     }
 
@@ -93,7 +93,7 @@ class RestoringTest {
         Scene scene = scene("b")
                 .members("a", "b", "c")
                 .peers("b leader, c serving")
-                .mark("restoring c2 on i-0000000a replaces c1");
+                .tag("restoring c2 on i-0000000a replaces c1");
         assertEquals(Kind.CANCELLED, start(scene).kind());
         assertEquals("c1", start(scene).before().orElseThrow().toString());
     }
@@ -108,7 +108,7 @@ class RestoringTest {
 
     @Test
     void beginsWhenNoClusterServes() {
-        assertEquals("", refusal(scene("b").mark("c1"), false));
+        assertEquals("", refusal(scene("b").tag("c1"), false));
     }
 
     @Test
@@ -173,16 +173,16 @@ class RestoringTest {
     @CsvSource({"serving leader, serving", "serving, silent"})
     void aNodeThatSeesQuorumCancelsARestoreThatDidNotSeeIt(String own, String other) {
         Scene scene = scene("b").members("a", "b").peer("a", own).peer("b", other);
-        assertDecides("write mark c1", scene.mark("restoring c2 on i-0000000b replaces c1"));
-        Decision obeys = scene.mark("replacing c2 on i-0000000b replaces c1").decide();
+        assertDecides("write tag c1", scene.tag("restoring c2 on i-0000000b replaces c1"));
+        Decision obeys = scene.tag("replacing c2 on i-0000000b replaces c1").decide();
         assertEquals(Rule.RESTORE_SNAPSHOT, obeys.reason().rule());
-        assertFalse(obeys instanceof Decision.WriteMark, obeys::toString);
+        assertFalse(obeys instanceof Decision.WriteTag, obeys::toString);
     }
 
     @Test
     void anEtcdThatWasStartedByMistakeCancelsNoRestore() {
         Scene scene =
-                scene("b").members("a").peer("a", "serving leader").mark("restoring c2 on i-0000000b replaces c9");
+                scene("b").members("a").peer("a", "serving leader").tag("restoring c2 on i-0000000b replaces c9");
         Decision waits = scene.decide();
         assertInstanceOf(Decision.Wait.class, waits);
         assertEquals(Rule.RESTORE_SNAPSHOT, waits.reason().rule());
@@ -196,29 +196,29 @@ class RestoringTest {
 
     @Test
     void doesNotBeginWhileAnotherNodeRestores() {
-        String mark = "restoring c2 on i-0000000b replaces c1";
+        String tag = "restoring c2 on i-0000000b replaces c1";
         assertEquals(
-                "another restore is under way on i-0000000b", refusal(scene("b").mark(mark), true));
-        Scene gone = scene("b Terminating terminated").mark(mark);
+                "another restore is under way on i-0000000b", refusal(scene("b").tag(tag), true));
+        Scene gone = scene("b Terminating terminated").tag(tag);
         assertEquals("", refusal(gone, false), "its node is lost, and this one takes over");
-        assertEquals("", refusal(scene("b").mark("restoring c2 on i-0000000a"), false), "it is finished here");
+        assertEquals("", refusal(scene("b").tag("restoring c2 on i-0000000a"), false), "it is finished here");
     }
 
-    // The mark.
+    // The tag.
 
     @Test
-    void theMarkReplacesEveryClusterThatIsKnown() {
-        Scene scene = scene("b").mark("c5 replaces c4").data("member 1 of c6");
-        String mark = Restoring.mark(RESTORED, scene.observation(), false).toString();
-        assertEquals("restoring c2 on i-0000000a replaces c6 c5 c4", mark);
-        assertEquals(mark, ClusterMark.parse(mark).toString());
+    void theTagReplacesEveryClusterThatIsKnown() {
+        Scene scene = scene("b").tag("c5 replaces c4").data("member 1 of c6");
+        String tag = Restoring.tag(RESTORED, scene.observation(), false).toString();
+        assertEquals("restoring c2 on i-0000000a replaces c6 c5 c4", tag);
+        assertEquals(tag, ClusterTag.parse(tag).toString());
         assertEquals(
-                "c2 replaces c6 c5 c4", ClusterMark.parse(mark).served(RESTORED).toString());
+                "c2 replaces c6 c5 c4", ClusterTag.parse(tag).served(RESTORED).toString());
     }
 
     @Test
-    void theMarkOfALargeGroupFitsIntoATag() {
-        ClusterMark mark = ClusterMark.parse("restoring ffffffffffffffff on i-0123456789abcdef0 replaces "
+    void theTagOfALargeGroupFitsItsLimit() {
+        ClusterTag tag = ClusterTag.parse("restoring ffffffffffffffff on i-0123456789abcdef0 replaces "
                 + "f".repeat(16) + " " + "e".repeat(16) + " " + "d".repeat(16));
         // Over time, more instances confirm and are replaced than fit in a tag.
         for (int first = 1; first <= 9; first++) {
@@ -227,11 +227,11 @@ class RestoringTest {
                     .toArray(String[]::new);
             Group group = scene(instances).observation().group();
             for (String instance : instances) {
-                mark = mark.withFenced(new InstanceId(instance.substring(0, 19)), group);
+                tag = tag.withFenced(new InstanceId(instance.substring(0, 19)), group);
             }
         }
-        assertTrue(mark.toString().length() <= 256, mark.toString());
-        assertEquals(8, mark.restore().orElseThrow().fenced().size());
-        assertEquals(mark, ClusterMark.parse(mark.toString()));
+        assertTrue(tag.toString().length() <= 256, tag.toString());
+        assertEquals(8, tag.restore().orElseThrow().fenced().size());
+        assertEquals(tag, ClusterTag.parse(tag.toString()));
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds an observation and a policy from the notation of {@link Lines}. The defaults are a group that has been stable
- * for a minute, no peers file, no mark, and etcd 3.5.16.
+ * for a minute, no peers file, no tag, and etcd 3.5.16.
  */
 final class Scene {
     static final Instant NOW = Samples.T0;
@@ -38,7 +38,7 @@ final class Scene {
     private final Map<Address, String> peers = new TreeMap<>();
     private final Map<MemberId, Sighting> sightings = new HashMap<>();
     private Optional<Integer> desired = Optional.empty();
-    private Optional<String> mark = Optional.empty();
+    private Optional<String> tag = Optional.empty();
     private Duration stableFor = Duration.ofMinutes(1);
     private Instant scannedAt = NOW;
     private int scans = 6;
@@ -56,8 +56,8 @@ final class Scene {
     private final Map<InstanceId, Sighting> lost = new HashMap<>();
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
-    private Optional<Instant> unmarkedSince = Optional.empty();
-    private boolean markRefused = false;
+    private Optional<Instant> untaggedSince = Optional.empty();
+    private boolean tagRefused = false;
     private Optional<ClusterId> clusterSeen = Optional.empty();
     private boolean lifecycleHandled = false;
     private boolean transferred = false;
@@ -72,9 +72,9 @@ final class Scene {
         return new Scene(Lines.node(node));
     }
 
-    /** The same in periodic mode, after it has settled and the group was marked. */
+    /** The same in periodic mode, after it has settled and the group was tagged. */
     static Scene running(String self, String... nodes) {
-        return of(self).settled().mark("c1").nodes(nodes);
+        return of(self).settled().tag("c1").nodes(nodes);
     }
 
     /** Sets a key of {@code scenarios/README.md}. Lists and maps are set entry by entry, maps as {@code name value}. */
@@ -98,9 +98,9 @@ final class Scene {
             case "stable-for" -> stableFor = Lines.duration(value);
             case "scans" -> scans = Integer.parseInt(value);
             case "last-scan" -> scannedAt = Lines.ago(value);
-            case "mark" -> mark(value);
-            case "unmarked-for" -> unmarkedSince = Optional.of(Lines.ago(value));
-            case "mark-refused" -> markRefused = Boolean.parseBoolean(value);
+            case "tag" -> tag(value);
+            case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
+            case "tag-refused" -> tagRefused = Boolean.parseBoolean(value);
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
@@ -174,8 +174,8 @@ final class Scene {
         return this;
     }
 
-    Scene mark(String id) {
-        mark = Optional.of(id);
+    Scene tag(String id) {
+        tag = Optional.of(id);
         return this;
     }
 
@@ -272,7 +272,7 @@ final class Scene {
     }
 
     Observation observation() {
-        Group group = new Group("etcd", desired.orElse(instances.size()), instances, mark.map(ClusterMark::parse));
+        Group group = new Group("etcd", desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
         Map<Address, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, Sighting> all = new HashMap<>();
@@ -303,8 +303,8 @@ final class Scene {
                 lost,
                 learnersIdleSince,
                 overdue.map(line -> Lines.overdue(line, namedList("members"))),
-                unmarkedSince,
-                markRefused,
+                untaggedSince,
+                tagRefused,
                 lifecycleHandled,
                 transferred);
     }
@@ -402,7 +402,7 @@ final class Scene {
                 BootstrapId.token(
                         policy().clusterToken(),
                         list.stream().map(Member::name).toList(),
-                        mark.map(ClusterMark::parse).flatMap(ClusterMark::predecessor)));
+                        tag.map(ClusterTag::parse).flatMap(ClusterTag::predecessor)));
     }
 
     private List<Member> listOf(Words words) {

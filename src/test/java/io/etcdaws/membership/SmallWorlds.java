@@ -109,11 +109,11 @@ final class SmallWorlds {
         PROXY
     }
 
-    /** Whether the group's mark and this node's peers file exist. */
+    /** Whether the group's tag and this node's peers file exist. */
     enum Written {
         NOTHING,
         FILE,
-        MARK,
+        TAG,
         BOTH
     }
 
@@ -127,8 +127,8 @@ final class SmallWorlds {
         /** The same after a spot interruption. All later modes have settled. */
         INTERRUPTED,
         SETTLED,
-        /** With a mark of another cluster. */
-        MISMARKED,
+        /** With a tag of another cluster. */
+        MISTAGGED,
         TERMINATING,
         SCALED_TO_ZERO,
         /** In a group that has one instance more than its desired capacity. */
@@ -142,9 +142,9 @@ final class SmallWorlds {
 
     /** This node. */
     private record Own(Peer peer, DataDirectory data, Mode mode, Setup setup, Written written) {
-        Optional<String> mark() {
-            boolean marked = written == Written.MARK || written == Written.BOTH;
-            return marked ? Optional.of(mode == Mode.MISMARKED ? "c9" : "c1") : Optional.empty();
+        Optional<String> tag() {
+            boolean tagged = written == Written.TAG || written == Written.BOTH;
+            return tagged ? Optional.of(mode == Mode.MISTAGGED ? "c9" : "c1") : Optional.empty();
         }
     }
 
@@ -209,10 +209,10 @@ final class SmallWorlds {
                 LEARNER STUCK | LEARNER      | HOLDS_DATA UNKNOWN
                 NOT_SERVING   | NOT..UNNAMED | HOLDS_DATA EMPTY
                 """, """
-                STARTING            | IN_SERVICE WARMING                           | AUTO LEARNER | MARK
-                INTERRUPTED         | IN_SERVICE                                   | AUTO         | MARK
+                STARTING            | IN_SERVICE WARMING                           | AUTO LEARNER | TAG
+                INTERRUPTED         | IN_SERVICE                                   | AUTO         | TAG
                 SETTLED             | IN_SERVICE LAUNCHING LEAVING WARMING OUTSIDE | AUTO         | FILE BOTH
-                MISMARKED           | IN_SERVICE                                   | AUTO FORCE   | BOTH
+                MISTAGGED           | IN_SERVICE                                   | AUTO FORCE   | BOTH
                 TERMINATING         | IN_SERVICE LEAVING OUTSIDE                   | AUTO         | BOTH
                 SCALED_TO_ZERO      | LEAVING                                      | AUTO         | BOTH
                 AT_RISK..GROUP_LOSS | IN_SERVICE                                   | AUTO         | BOTH
@@ -221,10 +221,10 @@ final class SmallWorlds {
                 LEADS SERVES | VOTER   | HOLDS_DATA
                 LEARNER      | LEARNER | HOLDS_DATA
                 """, """
-                STARTING                | IN_SERVICE | AUTO LEARNER | MARK
-                INTERRUPTED             | IN_SERVICE | AUTO         | MARK
+                STARTING                | IN_SERVICE | AUTO LEARNER | TAG
+                INTERRUPTED             | IN_SERVICE | AUTO         | TAG
                 SETTLED                 | IN_SERVICE | AUTO         | FILE BOTH
-                MISMARKED               | IN_SERVICE | AUTO FORCE   | BOTH
+                MISTAGGED               | IN_SERVICE | AUTO FORCE   | BOTH
                 TERMINATING..GROUP_LOSS | IN_SERVICE | AUTO         | BOTH
                 """);
         return worlds(1, all, upToThree, check)
@@ -250,9 +250,9 @@ final class SmallWorlds {
                 variants.add(new Own(peer, data, (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
             }
         }
-        // Forcing a new cluster only matters with a mark, and a proxy's own state hardly matters.
-        variants.removeIf(own -> own.setup == Setup.FORCE && own.mark().isEmpty());
-        variants.removeIf(own -> own.setup == Setup.PROXY && (own.mark().isPresent() || own.data.isUnknown()));
+        // Forcing a new cluster only matters with a tag, and a proxy's own state hardly matters.
+        variants.removeIf(own -> own.setup == Setup.FORCE && own.tag().isEmpty());
+        variants.removeIf(own -> own.setup == Setup.PROXY && (own.tag().isPresent() || own.data.isUnknown()));
         return variants;
     }
 
@@ -335,7 +335,7 @@ final class SmallWorlds {
             Observation seen = new Observation(
                     NOW,
                     new Node(id(SELF), address(SELF), "eu-central-1", "a"),
-                    new Group("etcd", desired, instances, own.mark().map(ClusterMark::parse)),
+                    new Group("etcd", desired, instances, own.tag().map(ClusterTag::parse)),
                     NOW.minusSeconds(stable ? 60 : 6),
                     stable ? NOW : NOW.minusSeconds(2),
                     stable ? 6 : 2,
@@ -350,7 +350,7 @@ final class SmallWorlds {
                     setup == Setup.VOTER_OLD_ETCD
                             ? JoinAs.VOTER
                             : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO,
-                    setup == Setup.FORCE ? own.mark() : Optional.empty(),
+                    setup == Setup.FORCE ? own.tag() : Optional.empty(),
                     periodic);
             return new World(seen, policy, membersWithQuorum(seen, cluster));
         }
@@ -390,7 +390,7 @@ final class SmallWorlds {
                     idleSince,
                     Optional.empty(),
                     // Long enough for the first in rank to take over, and not for the second.
-                    own.mark().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
+                    own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
                     false,
                     false,
                     own.mode == Mode.STILL_AT_RISK);

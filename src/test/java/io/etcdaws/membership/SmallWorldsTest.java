@@ -31,11 +31,10 @@ class SmallWorldsTest {
             continue-as-member: write new
             correct-peer-url: change membership, leave to other
             follow-members: wait for others, write proxy
-            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write mark, write new
+            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write tag, write new
             identify-node: wait for others
             join-cluster: change membership, refuse, wait for others, wait until safe
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
-            mark-group: write mark
             no-change-needed: converged
             promote-learner: change membership, leave to other
             remove-dead-member: change membership, leave to other, wait for others, wait for time
@@ -44,6 +43,7 @@ class SmallWorldsTest {
             several-clusters: refuse, wait until safe
             start-as-added-member: wait until safe, write existing
             start-with-own-data: keep peers file, write existing
+            tag-group: write tag
             wait-for-others: wait for others, wait for time
             wait-for-quorum: wait until safe
             """;

@@ -287,8 +287,8 @@ final class World {
                 lost,
                 known.learnersIdleSince(),
                 due,
-                known.unmarkedSince(),
-                known.markRefused(),
+                known.untaggedSince(),
+                known.tagRefused(),
                 known.lifecycleHandled(),
                 known.transferred());
     }

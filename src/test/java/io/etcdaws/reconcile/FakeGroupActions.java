@@ -28,8 +28,8 @@ final class FakeGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String mark) {
-        return calls.ask("record " + mark);
+    public CompletionStage<String> record(Node node, String group, String tag) {
+        return calls.ask("record " + tag);
     }
 
     @Override

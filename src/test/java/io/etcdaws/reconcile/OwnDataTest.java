@@ -11,7 +11,7 @@ import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.InstanceId;
@@ -36,7 +36,7 @@ final class OwnDataTest extends ReconcilerFixture {
 
     @Test
     void startsWithoutAskingAnyMember() {
-        startWithMark("c1");
+        startWithTag("c1");
         assertDone();
     }
 
@@ -85,7 +85,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void writesAFileThatFitsIfTheAddressHasChanged() {
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("10.0.0.1", "10.0.0.99"));
-        startWithMark("c1");
+        startWithTag("c1");
         PeersFileWriter.Write write = writer.expectMessageClass(PeersFileWriter.Write.class);
         assertEquals(
                 "i-0000000a=http://10.0.0.1:2380",
@@ -97,7 +97,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void refusesACopyOfAnotherNodesData() {
         files.data = OWN.writtenOn(new InstanceId("i-0000000f"));
-        startWithMark("c1");
+        startWithTag("c1");
         assertEnded(ExitCode.REFUSED, "copied from instance i-0000000f");
         assertEquals(List.of(), files.done);
     }
@@ -106,13 +106,13 @@ final class OwnDataTest extends ReconcilerFixture {
     void asksTheMembersIfNothingOnTheDiskSaysWhoseDataItIs() {
         files.data = OWN;
         files.peersFile = Optional.of(Samples.PEERS_FILE.replace("i-0000000a", "i-0000000f"));
-        startWithMark("c1");
+        startWithTag("c1");
         metadata.expectMessageClass(MetadataReader.Read.class);
     }
 
     @Test
-    void asksThePeersIfTheMarkSaysThatItsClusterWasReplaced() {
-        startWithMark("c2 replaces c1");
+    void asksThePeersIfTheTagSaysThatItsClusterWasReplaced() {
+        startWithTag("c2 replaces c1");
         identified();
         scanFails(Kind.UNREACHABLE);
         assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
@@ -121,7 +121,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @Test
     void asksThePeersAfterAnEarlyExitButStillStartsWithoutAws() {
         files.etcdEndedEarly = true;
-        startWithMark("c1");
+        startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);
         assertDone();
@@ -138,9 +138,9 @@ final class OwnDataTest extends ReconcilerFixture {
         scanned(ALONE);
     }
 
-    private void startWithMark(String mark) {
+    private void startWithTag(String tag) {
         start();
-        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterMark.parse(mark))), Depth.BRIEF);
+        scanned(new Group("etcd", 1, ALONE.instances(), Optional.of(ClusterTag.parse(tag))), Depth.BRIEF);
     }
 
     private void assertDone() {

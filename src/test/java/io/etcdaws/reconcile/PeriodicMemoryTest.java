@@ -117,16 +117,16 @@ class PeriodicMemoryTest {
     }
 
     @Test
-    void knowsSinceWhenNothingIsLeftToDoButToRecordTheMark() {
-        PeriodicMemory memory = PeriodicMemory.blank().withMark(false);
-        assertEquals(Optional.empty(), memory.unmarkedSince());
-        memory = memory.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0).withMark(false);
+    void knowsSinceWhenNothingIsLeftToDoButToRecordTheTag() {
+        PeriodicMemory memory = PeriodicMemory.blank().withTag(false);
+        assertEquals(Optional.empty(), memory.untaggedSince());
+        memory = memory.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0).withTag(false);
         memory = memory.withDecision(waiting(Rule.NO_CHANGE_NEEDED), T0.plusSeconds(9));
-        memory = memory.withDecision(waiting(Rule.MARK_GROUP), T0.plusSeconds(10));
-        assertEquals(Optional.of(T0), memory.unmarkedSince());
-        assertEquals(Optional.empty(), memory.withMark(true).unmarkedSince());
+        memory = memory.withDecision(waiting(Rule.TAG_GROUP), T0.plusSeconds(10));
+        assertEquals(Optional.of(T0), memory.untaggedSince());
+        assertEquals(Optional.empty(), memory.withTag(true).untaggedSince());
         memory = memory.withDecision(waiting(Rule.REMOVE_DEAD_MEMBER), T0.plusSeconds(20));
-        assertEquals(Optional.empty(), memory.unmarkedSince());
+        assertEquals(Optional.empty(), memory.untaggedSince());
     }
 
     private static Decision waiting(Rule rule) {

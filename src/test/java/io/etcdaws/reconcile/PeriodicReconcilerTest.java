@@ -19,7 +19,7 @@ import io.etcdaws.aws.GroupScanner.LookedUp;
 import io.etcdaws.aws.GroupSource.Found;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.ChangeOutcome;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Conditions;
 import io.etcdaws.membership.DataDirectory;
@@ -48,12 +48,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that periodic mode keeps running rounds, even after failures. */
 class PeriodicReconcilerTest extends ReconcilerFixture {
-    private static final Group THREE_MARKED = marked(3, instance(1), instance(2), instance(3));
-    private static final Group THIRD_TERMINATED = marked(
+    private static final Group THREE_TAGGED = tagged(3, instance(1), instance(2), instance(3));
+    private static final Group THIRD_TERMINATED = tagged(
             3, instance(1), instance(2), instance("i-0000000c", "10.0.0.3", "InService", InstanceState.TERMINATED));
 
-    private static Group marked(int desired, Instance... instances) {
-        return new Group("etcd", desired, List.of(instances), Optional.of(ClusterMark.parse("c1")));
+    private static Group tagged(int desired, Instance... instances) {
+        return new Group("etcd", desired, List.of(instances), Optional.of(ClusterTag.parse("c1")));
     }
 
     /** Advances to the next round and answers its scan. */
@@ -76,9 +76,9 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     /** Runs two rounds: the first puts the peers file in place, and the second needs no change. */
     private ActorRef<Reconciler.Command> converged() {
-        ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
+        ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_TAGGED);
         fileIsUnchanged();
-        scannedLater(THREE_MARKED);
+        scannedLater(THREE_TAGGED);
         fileIsUnchanged();
         assertTrue(last().converged(), last().toString());
         return reconciler;
@@ -90,11 +90,11 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     @Test
     void writesThePeersFileBeforeItAppliesPeriodicRules() {
-        start(Mode.PERIODIC, THREE_MARKED);
+        start(Mode.PERIODIC, THREE_TAGGED);
         fileIsUnchanged();
         assertTrue(last().settled());
         assertFalse(last().converged());
-        scannedAfter(PAUSES.get(PAUSES.size() - 1), THREE_MARKED);
+        scannedAfter(PAUSES.get(PAUSES.size() - 1), THREE_TAGGED);
         fileIsUnchanged();
         assertTrue(last().decision().orElseThrow() instanceof Converged);
     }
@@ -103,15 +103,15 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     void usesLightScansOnlyWhileConverged() {
         converged();
         pass(INTERVAL);
-        scanned(THREE_MARKED, Depth.LIGHT);
+        scanned(THREE_TAGGED, Depth.LIGHT);
         etcd.answer(3, new NotServing());
         fileIsUnchanged();
         pass(INTERVAL);
-        scanned(THREE_MARKED, Depth.LIGHT);
-        scanned(THREE_MARKED, Depth.LIGHT); // The missing status requires full probes.
+        scanned(THREE_TAGGED, Depth.LIGHT);
+        scanned(THREE_TAGGED, Depth.LIGHT); // The missing status requires full probes.
         assertFalse(last().converged());
         pass(INTERVAL);
-        scanned(THREE_MARKED, Depth.FULL);
+        scanned(THREE_TAGGED, Depth.FULL);
     }
 
     @Test
@@ -125,7 +125,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         etcd.answer(2, serving(2, A, B));
         clock.setMachine(Duration.ofDays(365));
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
-        scanned(marked(2, instance(1), instance(2)));
+        scanned(tagged(2, instance(1), instance(2)));
         assertEquals(1, audits.size());
         Audit audit = audits.get(0);
         assertEquals("2027", audit.at().toString().substring(0, 4));
@@ -144,7 +144,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         expectPause(Duration.ofSeconds(2));
         scanFails(Kind.UNREACHABLE);
         expectPause(Duration.ofSeconds(3));
-        scanned(THREE_MARKED, Depth.FULL);
+        scanned(THREE_TAGGED, Depth.FULL);
         fileIsUnchanged();
         assertTrue(last().converged());
         expectPause(INTERVAL);
@@ -165,7 +165,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         metadataFails();
         pass(Duration.ofSeconds(2));
         identified();
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
     }
 
     @Test
@@ -176,7 +176,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         assertTrue(last().result().contains("client.pem"));
         files.unusable = Optional.empty();
         pass(Duration.ofSeconds(2));
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
     }
 
     @Test
@@ -193,10 +193,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
 
     @Test
     void aPeersFileThatCannotBeWrittenIsTriedAgain() {
-        start(Mode.PERIODIC, THREE_MARKED);
+        start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(DISK_FULL);
         assertFalse(last().settled());
-        scannedAfter(Duration.ofSeconds(2), THREE_MARKED);
+        scannedAfter(Duration.ofSeconds(2), THREE_TAGGED);
         fileIsUnchanged();
         assertTrue(last().settled());
     }
@@ -220,7 +220,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         files.data = DataDirectory.EMPTY;
         start(Mode.PERIODIC);
         files.data = DataDirectory.UNIDENTIFIED;
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         fileIsUnchanged();
         changer.expectNoMessage(Duration.ZERO);
     }
@@ -230,7 +230,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         noticed(Notice.Kind.INTERRUPTED);
         pass(Duration.ZERO);
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         assertEquals(new Remove(A), expectChange().change());
     }
 
@@ -239,10 +239,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         pass(INTERVAL);
         noticed(Notice.Kind.INTERRUPTED);
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         assertEquals(2, rounds.size());
         changer.expectNoMessage(Duration.ZERO); // A status is not enough for a change.
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         assertEquals(new Remove(A), expectChange().change());
     }
 
@@ -251,7 +251,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         etcd.asked.clear();
         for (int round = 0; round < 10; round++) {
-            scannedLater(THREE_MARKED);
+            scannedLater(THREE_TAGGED);
             fileIsUnchanged();
         }
         assertEquals(10 + 2, etcd.asked.size());
@@ -262,8 +262,8 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         etcd.asked.clear();
         etcd.answer(1, serving(1, A, B));
-        scannedLater(THREE_MARKED);
-        scanned(THREE_MARKED);
+        scannedLater(THREE_TAGGED);
+        scanned(THREE_TAGGED);
         assertEquals(1 + 3, etcd.asked.size());
     }
 
@@ -272,11 +272,11 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         converged();
         etcd.answer(3, serving(3, A, B));
         for (int round = 0; round < 10; round++) {
-            scannedLater(THREE_MARKED);
+            scannedLater(THREE_TAGGED);
             fileIsUnchanged();
         }
         etcd.asked.clear();
-        scannedLater(THREE_MARKED);
+        scannedLater(THREE_TAGGED);
         assertEquals(3, etcd.asked.size());
     }
 
@@ -351,17 +351,17 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         asJoiner();
         start(Mode.PERIODIC);
         noticed(Notice.Kind.TERMINATING);
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         assertWaitsToLeave();
     }
 
     @Test
     void aNoticeWhileADecisionIsCarriedOutStartsTheNextRoundRightAfterIt() {
         converged();
-        scannedLater(THREE_MARKED);
+        scannedLater(THREE_TAGGED);
         noticed(Notice.Kind.INTERRUPTED);
         fileIsUnchanged();
-        scanned(THREE_MARKED);
+        scanned(THREE_TAGGED);
         assertEquals(new Remove(A), expectChange().change());
     }
 
@@ -453,13 +453,13 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         Instance self = instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         // An instance that leaves is not replaced: the group has shrunk.
         int desired = lifecycle.startsWith("Terminating") ? 2 : 3;
-        return marked(desired, self, instance(2), instance(3));
+        return tagged(desired, self, instance(2), instance(3));
     }
 
     @Test
     void aGroupThatLosesTwoAtOnceIsLookedUpAndNotTrusted() {
         converged();
-        scannedLater(marked(1, instance(1)));
+        scannedLater(tagged(1, instance(1)));
         LookUp lookUp = aws.expectMessageClass(LookUp.class);
         assertEquals(2, lookUp.ids().size());
         var running = Map.of(instance(2).id(), instance(2), instance(3).id(), instance(3));
@@ -471,7 +471,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void recordsTheMarkAndSaysOnceThatItMayNot() {
+    void recordsTheTagAndSaysOnceThatItMayNot() {
         start(Mode.PERIODIC, THREE);
         fileIsUnchanged();
         scannedLater(THREE);
@@ -486,10 +486,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void runsTheOperatorsCommandAfterTheFileHasChangedAndDoesNotWaitForIt() {
         withChangeCommand = true;
-        start(Mode.PERIODIC, THREE_MARKED);
+        start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
-        scannedLater(THREE_MARKED);
+        scannedLater(THREE_TAGGED);
         fileIsUnchanged();
         changeCommand.expectNoMessage(Duration.ZERO);
     }
@@ -504,7 +504,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     @Test
     void finishesAfterTheOperatorsCommandThatNobodyWouldRunAgain() {
         withChangeCommand = true;
-        ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_MARKED);
+        ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
         ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
         reconciler.tell(new Reconciler.Finish());

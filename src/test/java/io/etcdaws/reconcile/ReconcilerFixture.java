@@ -244,7 +244,7 @@ abstract class ReconcilerFixture {
     /** Nobody serves, and half of the group is missing. */
     Group halfAGroup() {
         etcd.answer(1, new NotServing());
-        return new Group("etcd", 2, ALONE.instances(), ALONE.clusterMark());
+        return new Group("etcd", 2, ALONE.instances(), ALONE.clusterTag());
     }
 
     /** A group of one without a running etcd. A cluster forms once the group has been stable for long enough. */

@@ -4,7 +4,7 @@ import static io.etcdaws.Samples.SELF;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.MemberId;
@@ -42,15 +42,15 @@ final class FakeSite implements Site {
     private Instant now = Instant.now();
     private Instant clock = Instant.EPOCH;
     String said = "";
-    String mark = "c1";
+    String tag = "c1";
 
     /** The restore is interrupted once, at this call counted from now. */
     int callsLeft = Integer.MAX_VALUE;
 
     boolean othersConfirm = true;
     boolean othersCancel;
-    boolean mayMark = true;
-    boolean killedAfterMarking;
+    boolean mayTag = true;
+    boolean killedAfterTagging;
 
     FakeSite(Path data) {
         this.data = data;
@@ -66,11 +66,11 @@ final class FakeSite implements Site {
     @Override
     public Observation look() {
         count();
-        if (othersConfirm && !mark.contains("fenced")) {
-            mark = mark.replace(" on i-0000000a", " on i-0000000a fenced i-0000000b");
+        if (othersConfirm && !tag.contains("fenced")) {
+            tag = tag.replace(" on i-0000000a", " on i-0000000a fenced i-0000000b");
         }
-        if (othersCancel && mark.startsWith("restoring")) {
-            mark = "c1";
+        if (othersCancel && tag.startsWith("restoring")) {
+            tag = "c1";
         }
         complete = othersConfirm || !complete;
         DataDirectory here =
@@ -82,7 +82,7 @@ final class FakeSite implements Site {
                 Stream.of(Samples.instance(1), Samples.instance(2))
                         .limit(complete ? 2 : 1)
                         .toList(),
-                Optional.of(ClusterMark.parse(mark)));
+                Optional.of(ClusterTag.parse(tag)));
         return Samples.observation(now, SELF, group, here, Map.of(SELF.address(), etcd(here)));
     }
 
@@ -102,13 +102,13 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public void writeMark(ClusterMark written, Observation observation) throws CommandFailed {
+    public void writeTag(ClusterTag written, Observation observation) throws CommandFailed {
         count();
-        if (!mayMark) {
-            throw new CommandFailed(ExitCode.AWS, "cannot write the group's mark: not allowed");
+        if (!mayTag) {
+            throw new CommandFailed(ExitCode.AWS, "cannot write the group's tag: not allowed");
         }
-        mark = written.toString();
-        if (killedAfterMarking && written.restore().isPresent()) {
+        tag = written.toString();
+        if (killedAfterTagging && written.restore().isPresent()) {
             throw new Killed();
         }
     }

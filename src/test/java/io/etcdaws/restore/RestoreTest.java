@@ -89,7 +89,7 @@ class RestoreTest {
         assertEquals("restored", inPlace());
         assertEquals("old", Files.readString(setAside().get(0).resolve("snap/db")));
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
-        assertTrue(site.mark.matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.mark);
+        assertTrue(site.tag.matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.tag);
         String command = Files.readString(directory.resolve("restored"));
         assertTrue(command.contains("--bump-revision=1000000000 --mark-compacted"), command);
         assertFalse(command.contains("--skip-hash-check"), command);
@@ -100,7 +100,7 @@ class RestoreTest {
         restore(snapshot.toString(), true);
 
         assertEquals("old", inPlace());
-        assertEquals("c1", site.mark);
+        assertEquals("c1", site.tag);
         assertTrue(site.said.contains("Nothing was changed"), site.said);
         assertTrue(site.said.contains("the revision of the data on i-0000000b"), site.said);
     }
@@ -136,8 +136,8 @@ class RestoreTest {
     }
 
     @Test
-    void aNodeThatMayNotMarkTheGroupKeepsItsData() throws IOException {
-        site.mayMark = false;
+    void aNodeThatMayNotTagTheGroupKeepsItsData() throws IOException {
+        site.mayTag = false;
 
         assertThrows(CommandFailed.class, () -> restore("latest", false));
 
@@ -146,11 +146,11 @@ class RestoreTest {
 
     @Test
     void beginsAgainIfTheOldDataMayHaveServedSinceItWasInterrupted() throws Exception {
-        site.killedAfterMarking = true;
+        site.killedAfterTagging = true;
         assertThrows(FakeSite.Killed.class, () -> restore(snapshot.toString(), false));
         assertEquals("old", inPlace());
 
-        site.killedAfterMarking = false;
+        site.killedAfterTagging = false;
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
@@ -200,11 +200,11 @@ class RestoreTest {
                 restore("latest", false);
                 killed = false;
             } catch (FakeSite.Killed e) {
-                replace = site.mark.startsWith(FakeSite.RESTORED);
+                replace = site.tag.startsWith(FakeSite.RESTORED);
                 restore("latest", false);
             }
             assertEquals("restored", inPlace(), "killed at call " + call);
-            assertTrue(site.mark.startsWith(FakeSite.RESTORED + " replaces "), site.mark);
+            assertTrue(site.tag.startsWith(FakeSite.RESTORED + " replaces "), site.tag);
             if (replace) {
                 assertEquals(1, restored() - before, "writes since then are kept");
             }

@@ -2,7 +2,7 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
@@ -48,7 +48,7 @@ final class AwsModel {
     /** A suspended group neither launches nor terminates instances. */
     boolean suspended;
 
-    Optional<ClusterMark> mark = Optional.empty();
+    Optional<ClusterTag> tag = Optional.empty();
 
     AwsModel(Simulation world) {
         this.world = world;
@@ -114,17 +114,17 @@ final class AwsModel {
         return Optional.empty();
     }
 
-    boolean isMarked(Predicate<ClusterMark> which) {
-        return mark.filter(which).isPresent();
+    boolean isTagged(Predicate<ClusterTag> which) {
+        return tag.filter(which).isPresent();
     }
 
-    boolean wasMarkedFor(long millis, Predicate<ClusterMark> which) {
-        return heldFor(millis, group -> group.clusterMark().filter(which).isPresent());
+    boolean wasTaggedFor(long millis, Predicate<ClusterTag> which) {
+        return heldFor(millis, group -> group.clusterTag().filter(which).isPresent());
     }
 
-    /** Whether the group's mark says that the operator gave that cluster up. */
+    /** Whether the group's tag says that the operator gave that cluster up. */
     boolean isGivenUp(ClusterId cluster) {
-        return mark.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
+        return tag.filter(it -> it.replaced().contains(cluster.toString())).isPresent();
     }
 
     // Actions of operators and AWS.
@@ -134,8 +134,8 @@ final class AwsModel {
         changed();
     }
 
-    void mark(String cluster) {
-        mark = Optional.of(ClusterMark.parse(cluster));
+    void tag(String cluster) {
+        tag = Optional.of(ClusterTag.parse(cluster));
         changed();
     }
 
@@ -338,7 +338,7 @@ final class AwsModel {
         List<Instance> instances = inGroup()
                 .map(machine -> instance(machine, Optional.of(new LifecycleState(machine.lifecycle))))
                 .toList();
-        history.add(new Moment(world.time.now(), new Group("etcd", desired, instances, mark)));
+        history.add(new Moment(world.time.now(), new Group("etcd", desired, instances, tag)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }

@@ -59,7 +59,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
     }
 
     private static Group withoutInstances(Group told) {
-        return new Group(told.name(), told.desiredCapacity(), List.of(), told.clusterMark());
+        return new Group(told.name(), told.desiredCapacity(), List.of(), told.clusterTag());
     }
 
     private Group see(Node node) {
@@ -118,10 +118,10 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
     }
 
     @Override
-    public CompletionStage<String> record(Node node, String group, String mark) {
+    public CompletionStage<String> record(Node node, String group, String tag) {
         return act(() -> {
-            world.aws.mark(mark);
-            return "the mark is " + mark;
+            world.aws.tag(tag);
+            return "the tag is " + tag;
         });
     }
 

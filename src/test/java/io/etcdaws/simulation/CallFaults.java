@@ -99,7 +99,7 @@ final class CallFaults {
         if (happens(awsPartial)) {
             instances.removeIf(instance -> random.nextInt(2) != 0);
         }
-        return new Group(group.name(), group.desiredCapacity(), instances, group.clusterMark());
+        return new Group(group.name(), group.desiredCapacity(), instances, group.clusterTag());
     }
 
     private boolean happens(int percent) {

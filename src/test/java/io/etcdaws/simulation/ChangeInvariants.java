@@ -278,8 +278,8 @@ record ChangeInvariants(Simulation world) {
             return decision instanceof Decision.ChangeMembership
                     || decision instanceof Decision.WritePeersFile
                     // During a restore, a node only confirms that it holds no old data itself.
-                    || (decision instanceof Decision.WriteMark write
-                            && write.mark().restore().isEmpty());
+                    || (decision instanceof Decision.WriteTag write
+                            && write.tag().restore().isEmpty());
         }
     }
 

@@ -32,14 +32,14 @@ import java.util.stream.IntStream;
  * @param nodes the current instances, the terminated ones, and spares to replace them
  * @param clusters the clusters that have a member somewhere, by id
  * @param formed the clusters that have ever had quorum
- * @param mark the mark on the group
+ * @param tag the tag on the group
  * @param faults how many more faults may occur
  */
 record CoarseWorld(
         List<CoarseNode> nodes,
         Map<ClusterId, ClusterState> clusters,
         Set<ClusterId> formed,
-        Optional<ClusterId> mark,
+        Optional<ClusterId> tag,
         int faults) {
     private static final List<Address> ADDRESSES = IntStream.range(0, 10)
             .mapToObj(number -> Address.parse("10.0.0." + number))
@@ -75,7 +75,7 @@ record CoarseWorld(
         }
     }
 
-    record Mark(ClusterId cluster) implements Act {
+    record Tag(ClusterId cluster) implements Act {
         @Override
         public CoarseWorld apply(CoarseWorld world, CoarseNode node) {
             return new CoarseWorld(world.nodes, world.clusters, world.formed, Optional.of(cluster), world.faults);
@@ -170,17 +170,17 @@ record CoarseWorld(
     CoarseWorld with(CoarseNode changed) {
         List<CoarseNode> more = new ArrayList<>(nodes);
         more.set(changed.number() - 1, changed);
-        return new CoarseWorld(List.copyOf(more), clusters, formed, mark, faults);
+        return new CoarseWorld(List.copyOf(more), clusters, formed, tag, faults);
     }
 
     CoarseWorld with(ClusterState cluster) {
         Map<ClusterId, ClusterState> more = new HashMap<>(clusters);
         more.put(cluster.cluster(), cluster);
-        return new CoarseWorld(nodes, Map.copyOf(more), formed, mark, faults);
+        return new CoarseWorld(nodes, Map.copyOf(more), formed, tag, faults);
     }
 
     CoarseWorld withFaults(int left) {
-        return new CoarseWorld(nodes, clusters, formed, mark, left);
+        return new CoarseWorld(nodes, clusters, formed, tag, left);
     }
 
     // etcd.
@@ -294,7 +294,7 @@ record CoarseWorld(
     private CoarseWorld serving(ClusterId id) {
         Set<ClusterId> more = new HashSet<>(formed);
         more.add(id);
-        CoarseWorld next = new CoarseWorld(nodes, clusters, Set.copyOf(more), mark, faults);
+        CoarseWorld next = new CoarseWorld(nodes, clusters, Set.copyOf(more), tag, faults);
         for (CoarseNode node : running(id)) {
             MemberId self = node.disk().orElseThrow().self();
             next = next.with(node.runs(new Disk(id, self, true)))

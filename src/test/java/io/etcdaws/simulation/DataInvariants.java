@@ -57,7 +57,7 @@ record DataInvariants(Simulation world) {
                     && !copyStarted
                     && !world.recovery.diskRolledBack()
                     && !world.recovery.diskLostUnseen()
-                    && !(world.aws.mark.isEmpty() && isBornAgain(leader.disk.cluster))) {
+                    && !(world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))) {
                 throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
             }
         }
@@ -121,7 +121,7 @@ record DataInvariants(Simulation world) {
 
     /**
      * Without {@code --replace}, a restore never replaces a serving cluster, unless a quorum has lost its data. Serving
-     * means that it served both when the group was marked and when the first node gave it up.
+     * means that it served both when the group was tagged and when the first node gave it up.
      */
     final class OnlyALostClusterIsReplaced extends Invariant {
         private final List<Long> commits = new ArrayList<>();
@@ -144,9 +144,9 @@ record DataInvariants(Simulation world) {
         }
 
         @Override
-        void restores(ClusterId cluster, boolean replace, long markedAt) {
-            boolean before = commits.stream().anyMatch(at -> at <= markedAt && at > markedAt - MAX_AGE);
-            if (!replace && gaveUpQuorum && before && commits.stream().anyMatch(at -> at > markedAt + MAX_AGE)) {
+        void restores(ClusterId cluster, boolean replace, long taggedAt) {
+            boolean before = commits.stream().anyMatch(at -> at <= taggedAt && at > taggedAt - MAX_AGE);
+            if (!replace && gaveUpQuorum && before && commits.stream().anyMatch(at -> at > taggedAt + MAX_AGE)) {
                 throw violated("cluster " + cluster + " replaces one that served");
             }
         }
@@ -213,7 +213,7 @@ record DataInvariants(Simulation world) {
 
         private boolean isReplaced(DataDisk data) {
             return world.aws.isGivenUp(data.cluster)
-                    || world.aws.isMarked(mark -> mark.restore().isPresent() && !mark.names(data.cluster));
+                    || world.aws.isTagged(tag -> tag.restore().isPresent() && !tag.names(data.cluster));
         }
     }
 

@@ -3,14 +3,14 @@ package io.etcdaws.simulation;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Continuity;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decider;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
-import io.etcdaws.membership.Decision.WriteMark;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Decisions;
 import io.etcdaws.membership.Group;
@@ -35,7 +35,7 @@ import io.etcdaws.simulation.CoarseWorld.Change;
 import io.etcdaws.simulation.CoarseWorld.CoarseNode;
 import io.etcdaws.simulation.CoarseWorld.Disk;
 import io.etcdaws.simulation.CoarseWorld.Life;
-import io.etcdaws.simulation.CoarseWorld.Mark;
+import io.etcdaws.simulation.CoarseWorld.Tag;
 import io.etcdaws.simulation.CoarseWorld.Write;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,7 +62,7 @@ import java.util.stream.Collectors;
  *
  * <p>The model assumes that the stable margin is long enough: an etcd that is about to start does so before another
  * node forms a cluster without it. Otherwise two faults could produce two clusters: two nodes form one, and before
- * either writes the mark, one's etcd goes down and the other's instance terminates.
+ * either writes the tag, one's etcd goes down and the other's instance terminates.
  */
 final class Exploration {
     private static final Instant NOW = Instant.parse("2026-01-01T01:00:00Z");
@@ -221,8 +221,8 @@ final class Exploration {
                     .collect(Collectors.toSet());
             return Optional.of(new Change(basis.id(), change.change(), basis.members(), healthy));
         }
-        return decision instanceof WriteMark mark && world.mark().isEmpty()
-                ? Optional.of(new Mark(ClusterId.parseHex(mark.mark().cluster())))
+        return decision instanceof WriteTag tag && world.tag().isEmpty()
+                ? Optional.of(new Tag(ClusterId.parseHex(tag.tag().cluster())))
                 : Optional.empty();
     }
 
@@ -241,7 +241,7 @@ final class Exploration {
                         Set.of(),
                         "zone-" + each.number()))
                 .toList();
-        Group group = new Group("etcd", INSTANCES, instances, world.mark().map(ClusterMark::of));
+        Group group = new Group("etcd", INSTANCES, instances, world.tag().map(ClusterTag::of));
         Map<Address, PeerState> peers = new HashMap<>();
         Map<MemberId, Sighting> sightings = new HashMap<>();
         for (CoarseNode each : world.nodes()) {
@@ -320,7 +320,7 @@ final class Exploration {
 
     private void check(CoarseWorld world) {
         long withData = world.formed().stream()
-                .filter(id -> world.mark().equals(Optional.of(id)) || anyDisk(world, id, Disk::log))
+                .filter(id -> world.tag().equals(Optional.of(id)) || anyDisk(world, id, Disk::log))
                 .count();
         if (withData > 1) {
             fail(world, "two clusters have formed");

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MembershipChange;
@@ -172,15 +172,15 @@ final class Faults {
     }
 
     private void giveUp(SimulatedInstance survivor, List<SimulatedInstance> machines, long millis) {
-        Optional<ClusterMark> mark = world.aws.mark.filter(it -> !it.forming());
+        Optional<ClusterTag> tag = world.aws.tag.filter(it -> !it.forming());
         List<SimulatedInstance> others =
                 machines.stream().filter(machine -> machine != survivor).toList();
-        if (mark.isEmpty() || others.isEmpty() || !world.plan.examinesData()) {
+        if (tag.isEmpty() || others.isEmpty() || !world.plan.examinesData()) {
             return;
         }
         survivor.etcdDisabledUntil = Math.min(world.time.now() + millis, world.plan.quietAt());
         others.forEach(machine -> machine.data = null);
-        others.get(0).givenUp = mark.map(ClusterMark::cluster);
+        others.get(0).givenUp = tag.map(ClusterTag::cluster);
         machines.forEach(world::reboot);
     }
 

@@ -33,7 +33,7 @@ record FormingInvariants(Simulation world) {
                 new RestoredClusterServesAlone());
     }
 
-    /** A group never forms a second cluster while the first one's data or mark exists. */
+    /** A group never forms a second cluster while the first one's data or tag exists. */
     final class OneCluster extends Invariant {
         private final Set<ClusterId> formed = new LinkedHashSet<>();
 
@@ -81,10 +81,10 @@ record FormingInvariants(Simulation world) {
             }
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
-            // A stale AWS answer may lack a new mark.
+            // A stale AWS answer may lack a new tag.
             long known = world.calls.awsIsAccurate() ? 0 : AwsModel.REMEMBERED + MAX_AGE;
-            boolean marked =
-                    world.aws.wasMarkedFor(known, mark -> others.stream().anyMatch(mark::names));
+            boolean tagged =
+                    world.aws.wasTaggedFor(known, tag -> others.stream().anyMatch(tag::names));
             others.removeIf(world.aws::isGivenUp);
             boolean dataLeft = world.aws.machines().stream()
                     // A copy never starts, so nobody sees it from outside.
@@ -94,9 +94,9 @@ record FormingInvariants(Simulation world) {
                             machine.hasData(it -> others.contains(it.cluster) && world.recovery.isListed(it)))
                     // Without access to the data directory, the program only detects data through a running etcd.
                     .anyMatch(machine -> !world.recovery.dataUnseen() || (machine.etcd != null && machine.etcd.ready));
-            if ((marked || (dataLeft && !world.recovery.hiddenFromOneShots())) && !world.recovery.diskLostUnseen()) {
+            if ((tagged || (dataLeft && !world.recovery.hiddenFromOneShots())) && !world.recovery.diskLostUnseen()) {
                 throw violated("cluster " + id + " has formed beside " + others
-                        + (marked ? ", which the group's mark names" : ", whose data are still there"));
+                        + (tagged ? ", which the group's tag names" : ", whose data are still there"));
             }
         }
     }
@@ -110,7 +110,7 @@ record FormingInvariants(Simulation world) {
             boolean forms = round.decision().orElse(null) instanceof WritePeersFile write
                     && write.reason().rule() == Rule.FORM_NEW_CLUSTER;
             Set<String> seen = seenBy.computeIfAbsent(program, any -> new HashSet<>());
-            world.aws.mark.ifPresent(mark -> seen.removeAll(mark.replaced()));
+            world.aws.tag.ifPresent(tag -> seen.removeAll(tag.replaced()));
             if (forms && !seen.isEmpty()) {
                 throw violated(program + " forms a cluster though it has seen " + seen);
             }
@@ -225,16 +225,16 @@ record FormingInvariants(Simulation world) {
         void launches(SimulatedInstance machine) {
             DataDisk data = machine.data;
             boolean known = world.plan.examinesData()
-                    // A detached instance has no group, and so no mark.
+                    // A detached instance has no group, and so no tag.
                     && machine.inGroup
-                    // The program may be paused between reading the mark and starting etcd.
+                    // The program may be paused between reading the tag and starting etcd.
                     && !Objects.requireNonNull(machine.decider).pausedSince(world.time.now() - MAX_AGE)
                     && world.calls.awsFailing == 0
                     && world.calls.awsIsAccurate();
-            // A node reads the mark shortly before it starts etcd.
+            // A node reads the tag shortly before it starts etcd.
             if (known
                     && data != null
-                    && world.aws.wasMarkedFor(MAX_AGE, mark -> mark.replaced().contains(data.cluster.toString()))) {
+                    && world.aws.wasTaggedFor(MAX_AGE, tag -> tag.replaced().contains(data.cluster.toString()))) {
                 throw violated("etcd starts on " + machine + " with data of the replaced cluster " + data.cluster);
             }
         }
@@ -245,7 +245,7 @@ record FormingInvariants(Simulation world) {
         private final Set<ClusterId> restored = new HashSet<>();
 
         @Override
-        void restores(ClusterId cluster, boolean replace, long markedAt) {
+        void restores(ClusterId cluster, boolean replace, long taggedAt) {
             restored.add(cluster);
         }
 

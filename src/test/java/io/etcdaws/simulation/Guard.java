@@ -18,7 +18,7 @@ public enum Guard {
     JOINER_REMOVES_DEAD_MEMBER("membership.Joining", "removeDeadMember", Permits.EMPTY),
     ONE_JOIN_AT_A_TIME("membership.Joining", "waitForOtherJoins", Permits.EMPTY),
     QUORUM_AFTER_ADD("membership.ClusterView", "keepsQuorumWithOneMoreVoter", Permits.TRUE),
-    NO_FORMING_IN_MARKED_GROUP("membership.Forming", "waitForEarlierCluster", Permits.EMPTY),
+    NO_FORMING_IN_TAGGED_GROUP("membership.Forming", "waitForEarlierCluster", Permits.EMPTY),
     FORMING_CLUSTER_IS_ADOPTED("membership.Forming", "adoptFormingCluster", Permits.EMPTY),
     NO_FORMING_WITH_UNKNOWN_PEERS("membership.Forming", "waitForUnknownPeers", Permits.EMPTY),
     NO_FORMING_WHILE_INSTANCE_LEAVES("membership.Forming", "waitForLeavingInstances", Permits.EMPTY),

@@ -51,7 +51,7 @@ abstract class Invariant {
     void setsAside(SimulatedInstance machine) {}
 
     /** A restored cluster is about to start. */
-    void restores(ClusterId cluster, boolean replace, long markedAt) {}
+    void restores(ClusterId cluster, boolean replace, long taggedAt) {}
 
     void round(Program program, Round round) {}
 

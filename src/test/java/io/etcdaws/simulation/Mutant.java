@@ -79,7 +79,7 @@ public final class Mutant {
                         .then(Kind.SCALE_OUT, 0, 3_000, 6_000, 2)
                         .with(Option.JOIN_AS_VOTER)
                         .alsoWithout(Guard.PROBE_BEFORE_CHANGE);
-            case NO_FORMING_IN_MARKED_GROUP ->
+            case NO_FORMING_IN_TAGGED_GROUP ->
                 then(Kind.TERMINATE, 0, 20_000, 20_001)
                         .then(Kind.TERMINATE, 0, 20_001, 20_002)
                         .then(Kind.TERMINATE, 0, 20_002, 20_003);

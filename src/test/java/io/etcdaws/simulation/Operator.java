@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Refuse;
@@ -26,7 +26,7 @@ record Operator(Simulation world) {
             return;
         }
         if (world.recovery.isAllLost() && machine.givenUp.isEmpty()) {
-            String cluster = world.aws.mark.orElseThrow().cluster();
+            String cluster = world.aws.tag.orElseThrow().cluster();
             world.note("operator", "gives up cluster " + cluster + " on " + machine.id);
             machine.givenUp = Optional.of(cluster);
             List.copyOf(machine.programs).forEach(world::stop);
@@ -52,17 +52,17 @@ record Operator(Simulation world) {
         world.leader()
                 .map(leader -> leader.disk.cluster)
                 .filter(world.aws::isGivenUp)
-                .filter(cluster -> world.aws.isMarked(
-                        mark -> mark.forming() && mark.restore().isEmpty()))
+                .filter(cluster -> world.aws.isTagged(
+                        tag -> tag.forming() && tag.restore().isEmpty()))
                 .ifPresent(cluster -> {
                     world.note("operator", "keeps cluster " + cluster + " after all");
                     world.aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
-                    world.aws.mark(cluster.toString());
+                    world.aws.tag(cluster.toString());
                 });
     }
 
     /**
-     * A detached instance cannot read the mark, so its replaced data starts. Waiting nodes ask the operator to
+     * A detached instance cannot read the tag, so its replaced data starts. Waiting nodes ask the operator to
      * terminate it.
      */
     private void terminateDetachedWithOldData() {
@@ -72,9 +72,9 @@ record Operator(Simulation world) {
                 .forEach(world.aws::terminate);
     }
 
-    /** Whether the mark names an unfinished restore on this machine or on a lost instance. */
+    /** Whether the tag names an unfinished restore on this machine or on a lost instance. */
     private boolean isRestoreBrokenOff(SimulatedInstance machine) {
-        Optional<InstanceId> on = world.aws.mark.flatMap(ClusterMark::restore).map(ClusterMark.Restore::on);
+        Optional<InstanceId> on = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.Restore::on);
         return on.isPresent()
                 && world.aws
                         .inGroup()

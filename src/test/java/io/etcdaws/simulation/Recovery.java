@@ -120,12 +120,12 @@ final class Recovery {
     }
 
     /**
-     * One-shot runs do not mark the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
+     * One-shot runs do not tag the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
      * unreadable data, or an etcd start delayed by a full disk or a hung program.
      */
     boolean hiddenFromOneShots() {
         return world.plan.has(Option.ONE_SHOT)
-                && world.aws.mark.isEmpty()
+                && world.aws.tag.isEmpty()
                 && (dataUnseen()
                         || world.plan.has(Kind.FULL_DISK, Kind.PAUSE, Kind.PAUSE_MACHINE)
                         || !world.calls.awsIsAccurate());
@@ -140,8 +140,8 @@ final class Recovery {
     private boolean allOutside() {
         DataDisk leader = world.leader().map(process -> process.disk).orElse(null);
         if (leader == null) {
-            return world.aws.isMarked(
-                    mark -> disks(world.aws.inGroup()).noneMatch(data -> mark.names(data.cluster) && isListed(data)));
+            return world.aws.isTagged(
+                    tag -> disks(world.aws.inGroup()).noneMatch(data -> tag.names(data.cluster) && isListed(data)));
         }
         return !world.etcd.anyProcess(
                 it -> it.machine.inGroup && it.disk.cluster.equals(leader.cluster) && leader.lists(it.self()));
@@ -195,10 +195,10 @@ final class Recovery {
     }
 
     /**
-     * Without a mark, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
+     * Without a tag, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
      */
     private boolean hasBegunAgain(SimulatedInstance machine) {
-        return diskFaults.contains(Kind.LOSE_DISK) && world.aws.mark.isEmpty() && machine.hasData(it -> !it.decided());
+        return diskFaults.contains(Kind.LOSE_DISK) && world.aws.tag.isEmpty() && machine.hasData(it -> !it.decided());
     }
 
     /**
@@ -224,13 +224,13 @@ final class Recovery {
     }
 
     /**
-     * No cluster serves, and no machine has data of the marked cluster, so the nodes wait. A member that was isolated
+     * No cluster serves, and no machine has data of the tagged cluster, so the nodes wait. A member that was isolated
      * before the first election counts as having no data.
      */
     boolean isAllLost() {
         Stream<DataDisk> used = world.survivingDisks().filter(disk -> disk.last != null && disk.last.before() != null);
         return world.leader().isEmpty()
-                && world.aws.isMarked(mark -> !mark.forming() && used.noneMatch(disk -> mark.names(disk.cluster)));
+                && world.aws.isTagged(tag -> !tag.forming() && used.noneMatch(disk -> tag.names(disk.cluster)));
     }
 
     /** The program must treat a dead member as foreign if its name and address match no instance. */
@@ -244,10 +244,10 @@ final class Recovery {
 
     /**
      * Whether a node's data may be undetectable until its etcd starts: the data directory is unknown and there is no
-     * mark.
+     * tag.
      */
     boolean dataUnseen() {
-        return !world.plan.dataSeen() && world.aws.mark.isEmpty();
+        return !world.plan.dataSeen() && world.aws.tag.isEmpty();
     }
 
     /**

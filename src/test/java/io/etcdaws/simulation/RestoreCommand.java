@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterMark;
+import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreCommand {
     private static final long TAKES = 500;
     private static final long POLL = 1_000;
-    private static final long MARKED = 5_000;
+    private static final long TAGGED = 5_000;
     private static final long PATIENCE = 120_000;
     private static final long RUN_AGAIN = 10_000;
 
@@ -34,7 +34,7 @@ final class RestoreCommand {
     private final SimulatedInstance machine;
     private final boolean replace;
     private boolean alive = true;
-    private long markedAt;
+    private long taggedAt;
     private long startedAt;
     private int answers;
     private Instant since = Instant.MAX;
@@ -116,7 +116,7 @@ final class RestoreCommand {
             later(POLL, () -> observe(this::begin));
         } else {
             machine.lockedByRestore = true;
-            Restoring.presentMark(seen).ifPresent(this::write);
+            Restoring.presentTag(seen).ifPresent(this::write);
             machine.prepared = restored();
             machine.placed = false;
             later(TAKES, () -> observe(this::claim));
@@ -144,18 +144,18 @@ final class RestoreCommand {
         if (refusal.isPresent()) {
             abort("is refused at last: " + refusal.get().reason().why());
         } else {
-            write(Restoring.mark(cluster(), seen, replace));
+            write(Restoring.tag(cluster(), seen, replace));
             later(TAKES, this::place);
         }
     }
 
-    private void write(ClusterMark mark) {
-        world.time.after(TAKES / 2, () -> world.aws.mark(mark.toString()));
+    private void write(ClusterTag tag) {
+        world.time.after(TAKES / 2, () -> world.aws.tag(tag.toString()));
     }
 
     private void place() {
         machine.lockedByRestore = true;
-        markedAt = world.time.now();
+        taggedAt = world.time.now();
         world.endEtcd(machine);
         kept = machine.data;
         machine.data = null;
@@ -167,7 +167,7 @@ final class RestoreCommand {
         answers = start.equals(answer) ? answers + 1 : 1;
         answer = start;
         if (start.isAllowedAfter(answers)) {
-            world.each(invariant -> invariant.restores(cluster(), replace, markedAt));
+            world.each(invariant -> invariant.restores(cluster(), replace, taggedAt));
             machine.data = machine.prepared;
             machine.prepared = null;
             machine.placed = true;
@@ -179,7 +179,7 @@ final class RestoreCommand {
             abort("is cancelled, because the cluster serves");
         } else if (start.kind() == Start.Kind.OVERTAKEN || world.time.now() - startedAt > PATIENCE) {
             abort("gives up: " + start);
-        } else if (start.kind() == Start.Kind.UNMARKED && world.time.now() - markedAt > MARKED) {
+        } else if (start.kind() == Start.Kind.UNTAGGED && world.time.now() - taggedAt > TAGGED) {
             if (replace) {
                 later(POLL, () -> observe(this::claim));
             } else {
@@ -202,11 +202,11 @@ final class RestoreCommand {
     }
 
     private boolean isPlaced(DataDisk data, Observation seen) {
-        boolean marked = seen.group()
-                .clusterMark()
-                .filter(mark -> mark.names(data.cluster))
+        boolean tagged = seen.group()
+                .clusterTag()
+                .filter(tag -> tag.names(data.cluster))
                 .isPresent();
-        return Restoring.isUnderWayHere(data.cluster, seen) || (marked && machine.placed && serves(data, seen));
+        return Restoring.isUnderWayHere(data.cluster, seen) || (tagged && machine.placed && serves(data, seen));
     }
 
     private boolean serves(DataDisk data, Observation seen) {
@@ -218,7 +218,7 @@ final class RestoreCommand {
     private void finish(Observation seen) {
         DataDisk data = machine.data;
         if (data != null && serves(data, seen)) {
-            write(Restoring.mark(data.cluster, seen, false).served(data.cluster));
+            write(Restoring.tag(data.cluster, seen, false).served(data.cluster));
             machine.placed = false;
             end("is done");
         } else if (world.time.now() - startedAt > PATIENCE) {

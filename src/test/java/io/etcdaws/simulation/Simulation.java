@@ -251,7 +251,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    /** Makes an initial machine a member of an existing cluster with DNS names, whose operator has marked the group. */
+    /** Makes an initial machine a member of an existing cluster with DNS names, whose operator has tagged the group. */
     private void takeOver(SimulatedInstance machine) {
         if (!plan.has(Option.DNS_NAMES)
                 || named.size() == plan.nodes()
@@ -269,7 +269,7 @@ final class Simulation implements EtcdModel.Watcher {
         machine.givenName = Optional.of(name);
         Entry root = etcd.root(new PeersFileText(true, name, urls, "operator").initial());
         machine.data = new DataDisk(root.state().cluster(), BootstrapIds.member(own, "operator"), List.of(), root);
-        aws.mark(root.state().cluster().toString());
+        aws.tag(root.state().cluster().toString());
     }
 
     /** Resolves a DNS name to its machine's address. */

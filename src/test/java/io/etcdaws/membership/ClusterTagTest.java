@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ClusterMarkTest {
+class ClusterTagTest {
     private static final ClusterId FIRST = new ClusterId(0xc1);
     private static final ClusterId SECOND = new ClusterId(0xc2);
     private static final ClusterId THIRD = new ClusterId(0xc3);
@@ -17,15 +17,15 @@ class ClusterMarkTest {
     @ParameterizedTest
     @ValueSource(strings = {"c1", "forming c2 replaces c1", "c3 replaces c2 c1", "an operator's own text"})
     void isWrittenAsItIsRead(String text) {
-        assertEquals(text, ClusterMark.parse(text).toString());
+        assertEquals(text, ClusterTag.parse(text).toString());
     }
 
     @Test
     void remembersEveryClusterThatServedAndWasReplaced() {
-        ClusterMark forming = ClusterMark.of(FIRST).formingInstead(SECOND, "c1");
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
         assertEquals("forming c2 replaces c1", forming.toString());
 
-        ClusterMark third = forming.served(SECOND).replacedBy(THIRD);
+        ClusterTag third = forming.served(SECOND).replacedBy(THIRD);
         assertEquals(List.of("c2", "c1"), third.replaced());
         assertTrue(third.replaces(FIRST) && third.names(THIRD));
         assertFalse(third.replaces(THIRD));
@@ -33,14 +33,14 @@ class ClusterMarkTest {
 
     @Test
     void namesTheClusterThatServesThoughAnotherWasToForm() {
-        ClusterMark forming = ClusterMark.of(FIRST).formingInstead(SECOND, "c1");
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
         assertEquals("c1", forming.served(FIRST).toString());
         assertEquals("c3 replaces c1", forming.served(THIRD).toString());
     }
 
     @Test
     void keepsTheClusterThatAllNodesDeriveTheNextFrom() {
-        ClusterMark forming = ClusterMark.of(FIRST).formingInstead(SECOND, "c1");
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
         assertEquals(
                 "forming c3 replaces c1", forming.formingInstead(THIRD, "c1").toString());
         assertEquals(
@@ -49,12 +49,12 @@ class ClusterMarkTest {
 
     @Test
     void fitsIntoATagHoweverOftenClustersAreReplaced() {
-        ClusterMark mark = ClusterMark.of(FIRST);
+        ClusterTag tag = ClusterTag.of(FIRST);
         for (int round = 0; round < 50; round++) {
             ClusterId next = new ClusterId(-1L - round);
-            mark = mark.formingInstead(next, mark.cluster()).served(next);
+            tag = tag.formingInstead(next, tag.cluster()).served(next);
         }
-        assertTrue(mark.toString().length() <= 256, mark.toString());
-        assertEquals(mark, ClusterMark.parse(mark.toString()));
+        assertTrue(tag.toString().length() <= 256, tag.toString());
+        assertEquals(tag, ClusterTag.parse(tag.toString()));
     }
 }

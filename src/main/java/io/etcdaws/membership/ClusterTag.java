@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The group's mark: a tag on the auto scaling group that names its cluster. The text is {@code CLUSTER}, or {@code
+ * The tag on the auto scaling group that names its cluster. The text is {@code CLUSTER}, or {@code
  * CLUSTER replaces OLD OLDER} after the operator gave clusters up. It begins with {@code forming} until the new cluster
  * serves. While a snapshot is being restored, it is {@code restoring CLUSTER on INSTANCE fenced INSTANCE INSTANCE
  * replaces OLD}; with {@code replacing}, that may end a cluster that serves.
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param forming whether the cluster has not served yet
  * @param restore the restore that is under way; the cluster is then forming, too
  */
-public record ClusterMark(String cluster, List<String> replaced, boolean forming, Optional<Restore> restore) {
+public record ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<Restore> restore) {
     private static final String FORMING = "forming ";
     private static final String RESTORING = "restoring ";
     private static final String REPLACING = "replacing ";
@@ -59,7 +59,7 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
     }
 
     /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all. */
-    public ClusterMark {
+    public ClusterTag {
         List<String> kept = new ArrayList<>(
                 replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
         while (kept.size() > 1 && text(cluster, kept, forming, restore).length() > LONGEST) {
@@ -68,13 +68,13 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
         replaced = List.copyOf(kept);
     }
 
-    /** The mark of a first cluster. */
-    public static ClusterMark of(ClusterId cluster) {
-        return new ClusterMark(cluster.toString(), List.of(), false, Optional.empty());
+    /** The tag of a first cluster. */
+    public static ClusterTag of(ClusterId cluster) {
+        return new ClusterTag(cluster.toString(), List.of(), false, Optional.empty());
     }
 
     /** Reads the tag's value. */
-    public static ClusterMark parse(String text) {
+    public static ClusterTag parse(String text) {
         int at = text.indexOf(REPLACES);
         String present = at < 0 ? text : text.substring(0, at);
         List<String> replaced = at < 0
@@ -85,11 +85,11 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
         if ((replace || present.startsWith(RESTORING)) && on > 0) {
             Optional<Restore> restore = Restore.parse(present.substring(on + ON.length()), replace);
             if (restore.isPresent()) {
-                return new ClusterMark(present.substring(RESTORING.length(), on), replaced, true, restore);
+                return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
             }
         }
         boolean forming = present.startsWith(FORMING);
-        return new ClusterMark(
+        return new ClusterTag(
                 forming ? present.substring(FORMING.length()) : present, replaced, forming, Optional.empty());
     }
 
@@ -113,19 +113,19 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
         return replaced.stream().findFirst();
     }
 
-    /** The mark of the cluster that replaces this one. */
-    ClusterMark replacedBy(ClusterId successor) {
-        return new ClusterMark(successor.toString(), replacedAnd(cluster), false, Optional.empty());
+    /** The tag of the cluster that replaces this one. */
+    ClusterTag replacedBy(ClusterId successor) {
+        return new ClusterTag(successor.toString(), replacedAnd(cluster), false, Optional.empty());
     }
 
     /**
-     * The mark of a cluster that forms instead of this one. If this one is still marked as forming, its data stays valid: without
-     * periodic mode, the mark says so even after the cluster has served for months.
+     * The tag of a cluster that forms instead of this one. If this one is still tagged as forming, its data stays valid: without
+     * periodic mode, the tag says so even after the cluster has served for months.
      *
      * @param givenUp the cluster whose data is given up. All nodes derive the new cluster's token from it
      */
-    ClusterMark formingInstead(ClusterId successor, String givenUp) {
-        return new ClusterMark(successor.toString(), replacedAnd(givenUp), true, Optional.empty());
+    ClusterTag formingInstead(ClusterId successor, String givenUp) {
+        return new ClusterTag(successor.toString(), replacedAnd(givenUp), true, Optional.empty());
     }
 
     private List<String> replacedAnd(String latest) {
@@ -136,16 +136,16 @@ public record ClusterMark(String cluster, List<String> replaced, boolean forming
      * With an instance that has confirmed that it holds no old data. Those that have left the group are forgotten, because a tag is
      * short.
      */
-    ClusterMark withFenced(InstanceId instance, Group group) {
-        return new ClusterMark(cluster, replaced, forming, restore.map(it -> {
+    ClusterTag withFenced(InstanceId instance, Group group) {
+        return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
             return new Restore(it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
         }));
     }
 
-    /** The mark after a cluster has started to serve. It may differ from the one that was forming. */
-    public ClusterMark served(ClusterId serving) {
-        return new ClusterMark(serving.toString(), replaced, false, Optional.empty());
+    /** The tag after a cluster has started to serve. It may differ from the one that was forming. */
+    public ClusterTag served(ClusterId serving) {
+        return new ClusterTag(serving.toString(), replaced, false, Optional.empty());
     }
 
     /** The tag's value. */
