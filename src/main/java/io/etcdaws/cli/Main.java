@@ -110,7 +110,6 @@ public final class Main {
 
     /** Only warnings are logged, because the results are on standard output. */
     private ExitCode inSession(Invocation invocation, Task task) throws Exception {
-        TrustOnDemand.install(environment);
         Settings settings = Settings.load(invocation, environment);
         Logging.apply(Logging.quiet(settings.log()));
         try (Session session = new Session(invocation, settings, results)) {
@@ -137,7 +136,6 @@ public final class Main {
         if (invocation.mode() == Mode.PERIODIC && invocation.has(Option.TIMEOUT)) {
             throw new Misuse("--timeout requires --once or plan");
         }
-        TrustOnDemand.install(environment);
         Settings settings = Settings.load(invocation, environment);
         Logging.apply(settings.log());
         log().debug("the settings are read");
