@@ -87,7 +87,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     @Override
-    public CompletionStage<Found> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
         return instances(node).find(ids, addresses).exceptionally(failureOf(InstanceSearch.DESCRIBE_INSTANCES));
     }
 

@@ -82,7 +82,7 @@ public final class GroupScanner extends AbstractBehavior<GroupScanner.Command> {
         }
     }
 
-    public record LookedUp(GroupSource.Found found, Instant at) implements LookUpReply {
+    public record LookedUp(GroupSource.Instances found, Instant at) implements LookUpReply {
         @Override
         public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
             return found.apply(this);

@@ -22,7 +22,7 @@ public interface GroupSource {
     CompletionStage<Optional<Group>> rescan(Node node, Group known);
 
     /** Looks up instances in EC2, also outside the group. */
-    CompletionStage<Found> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses);
+    CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses);
 
     /**
      * The result of a look-up, without lifecycle states.
@@ -30,8 +30,8 @@ public interface GroupSource {
      * @param byId every requested id; {@link io.etcdaws.membership.InstanceState#NOT_FOUND} if EC2 does not know it
      * @param byAddress only the addresses that belong to an instance
      */
-    record Found(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
-        public Found {
+    record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {
+        public Instances {
             byId = Map.copyOf(byId);
             byAddress = Map.copyOf(byAddress);
         }

@@ -3,7 +3,7 @@ package io.etcdaws.aws;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
-import io.etcdaws.aws.GroupSource.Found;
+import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
@@ -40,7 +40,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                 .thenApply(found -> found.stream().map(Ec2Instance::toInstance).toList());
     }
 
-    CompletionStage<Found> find(Set<InstanceId> ids, Set<Address> addresses) {
+    CompletionStage<Instances> find(Set<InstanceId> ids, Set<Address> addresses) {
         // Another VPC may use the same private addresses, so the VPC of this instance is needed.
         Stream<InstanceId> self = addresses.isEmpty() ? Stream.empty() : Stream.of(node.id());
         return describe(idFilter(Stream.concat(ids.stream(), self)))
@@ -56,7 +56,7 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
                             addresses.stream().filter(instance::isAt).forEach(at -> byAddress.put(at, instance));
                         }
                     }
-                    return new Found(byId, byAddress);
+                    return new Instances(byId, byAddress);
                 });
     }
 

@@ -18,7 +18,7 @@ import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -57,7 +57,7 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
         return new Assembly(settings, SystemMonotonicClock.start(), (context, current, client) -> rounds);
     }
 
-    Behavior<Reconciler.Command> reconciler(CompletableFuture<Outcome> result) {
+    Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
         return Behaviors.setup(context -> {
             try {
                 return Reconciler.create(services(context, result), settings.policy(), settings.reconcile(), result);
@@ -69,7 +69,7 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
         });
     }
 
-    private Reconciler.Services services(ActorContext<Reconciler.Command> context, CompletionStage<Outcome> ended) {
+    private Reconciler.Services services(ActorContext<Reconciler.Command> context, CompletionStage<RunResult> ended) {
         AwsSettings aws = settings.aws();
         EtcdSettings etcd = settings.etcd();
         HttpEtcdClient etcdClient = new HttpEtcdClient(context.getSystem(), etcd, Credentials.none());

@@ -50,7 +50,7 @@ final class MachineFiles implements LocalFiles {
     }
 
     @Override
-    public Found read() throws Unusable {
+    public Contents read() throws Unusable {
         try {
             Credentials current = credentials.load();
             renewed.accept(current);
@@ -63,14 +63,14 @@ final class MachineFiles implements LocalFiles {
     }
 
     @Override
-    public Found look() {
+    public Contents look() {
         return found(Optional.empty());
     }
 
-    private Found found(Optional<Condition> expiring) {
+    private Contents found(Optional<Condition> expiring) {
         EtcdData.Inspection inspection = data.inspect();
         inspection.warning().ifPresent(log::warn);
-        return new Found(
+        return new Contents(
                 inspection.directory(),
                 peersFile.content(),
                 machine(),

@@ -18,7 +18,7 @@ import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.MonotonicClock;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.snapshot.SnapshotKeeper;
@@ -69,7 +69,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
             Invocation invocation,
             Map<String, String> environment,
             Settings settings,
-            CompletableFuture<Outcome> result) {
+            CompletableFuture<RunResult> result) {
         return Behaviors.setup(context -> {
             Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
             PeriodicAssembly periodic = new PeriodicAssembly(settings, environment, blocking);
@@ -96,13 +96,13 @@ final class PeriodicAssembly implements Assembly.Listeners {
     }
 
     /** Ends the run if the address cannot be used. */
-    private void serve(ActorContext<?> context, InetSocketAddress address, CompletableFuture<Outcome> result) {
+    private void serve(ActorContext<?> context, InetSocketAddress address, CompletableFuture<RunResult> result) {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
         ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
             if (failure != null) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
                 String message = String.valueOf((cause == null ? failure : cause).getMessage());
-                result.complete(new Outcome(ExitCode.CONFIGURATION, message, Optional.empty(), Optional.empty()));
+                result.complete(new RunResult(ExitCode.CONFIGURATION, message));
             }
         });
     }

@@ -2,7 +2,7 @@ package io.etcdaws.cli;
 
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.Reconciler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,22 +61,22 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     record Parts(
             Optional<Path> file,
             Supplier<Settings> load,
-            BiFunction<Settings, CompletableFuture<Outcome>, Behavior<Reconciler.Command>> run,
+            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> run,
             Consumer<Optional<String>> problem,
             Executor blocking) {}
 
     private final Parts parts;
-    private final CompletableFuture<Outcome> result;
+    private final CompletableFuture<RunResult> result;
     private Settings settings;
     private Optional<String> inForce;
     private Optional<String> seen;
     private boolean stopping;
     private CompletionStage<?> loading = CompletableFuture.completedFuture(null);
-    private CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<RunResult> outcome = new CompletableFuture<>();
     private ActorRef<Reconciler.Command> run;
 
     private PeriodicMode(
-            ActorContext<Command> context, Parts parts, Settings settings, CompletableFuture<Outcome> result) {
+            ActorContext<Command> context, Parts parts, Settings settings, CompletableFuture<RunResult> result) {
         super(context);
         this.parts = parts;
         this.settings = settings;
@@ -87,7 +87,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     }
 
     /** The result is completed when periodic mode has ended. */
-    static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<Outcome> result) {
+    static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
         return Behaviors.withTimers(timers -> {
             parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Look(file), LOOK_EVERY));
             return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
@@ -214,7 +214,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         return Behaviors.stopped();
     }
 
-    private void endAs(CompletionStage<Outcome> ended) {
+    private void endAs(CompletionStage<RunResult> ended) {
         ended.whenComplete((how, failure) -> {
             if (failure == null) {
                 result.complete(how);

@@ -3,7 +3,7 @@ package io.etcdaws.cli;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -33,8 +33,8 @@ record ReconcilerRunner(Map<String, String> environment, PrintStream results) im
 
     @Override
     public ExitCode run(Invocation invocation, Settings settings) throws Exception {
-        CompletableFuture<Outcome> result = new CompletableFuture<>();
-        Outcome outcome;
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        RunResult outcome;
         if (invocation.mode() != Mode.PERIODIC) {
             Assembly assembly = Assembly.of(settings, RoundListener.NONE);
             outcome = run(settings.start(assembly.reconciler(result)), new Reconciler.Finish(), false, result);
@@ -53,8 +53,8 @@ record ReconcilerRunner(Map<String, String> environment, PrintStream results) im
      *
      * @param untilSignal whether a signal is the normal end
      */
-    private static <C> Outcome run(
-            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<Outcome> result) throws Exception {
+    private static <C> RunResult run(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
         system.getWhenTerminated()
                 .whenComplete((done, failure) -> result.completeExceptionally(
                         new IllegalStateException("the actor system stopped unexpectedly")));
@@ -85,7 +85,7 @@ record ReconcilerRunner(Map<String, String> environment, PrintStream results) im
     }
 
     private static <C> void endBySignal(
-            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<Outcome> result) {
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) {
         log.info("stopping after a signal");
         system.tell(stop);
         if (!completesWithin(TIME_TO_FINISH, result)) {
@@ -115,7 +115,7 @@ record ReconcilerRunner(Map<String, String> environment, PrintStream results) im
         }
     }
 
-    private void report(Outcome outcome, Invocation invocation, Settings settings) {
+    private void report(RunResult outcome, Invocation invocation, Settings settings) {
         if (outcome.exitCode() != ExitCode.DONE) {
             log.error("{} (exit code {})", outcome.message(), outcome.exitCode().code());
             return;

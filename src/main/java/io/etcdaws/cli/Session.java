@@ -15,7 +15,7 @@ import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -56,8 +56,8 @@ final class Session implements AutoCloseable {
     /** Observes for one round. Changes nothing. */
     Observation look() throws CommandFailed {
         CompletableFuture<Observation> seen = new CompletableFuture<>();
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        CompletionStage<Outcome> ended = outcome;
+        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
+        CompletionStage<RunResult> ended = outcome;
         ended.whenComplete((end, failure) -> {
             if (failure != null) {
                 seen.completeExceptionally(failure);

@@ -163,7 +163,7 @@ public final class Checkup {
             }
         }
         end("nodes", "etcd on each node answers this one, and is connected to the others");
-        if (ClusterFinder.find(seen).kind() == Found.Kind.NOTHING) {
+        if (ClusterFinder.find(seen).kind() == FoundClusters.Kind.NOTHING) {
             fail(
                     "cluster",
                     "no member of a cluster answers",

@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.Found.Kind;
+import io.etcdaws.membership.FoundClusters.Kind;
 import io.etcdaws.membership.PeerState.HoldsData;
 import io.etcdaws.membership.PeerState.MemberWithData;
 import io.etcdaws.membership.PeerState.NotServing;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterFinder {
     private ClusterFinder() {}
 
-    static Found find(Observation observation) {
+    static FoundClusters find(Observation observation) {
         // Sorted, so that the same observation always gives the same result.
         Map<Address, PeerState> peers = new TreeMap<>(observation.peers());
         Set<ClusterId> own = clustersOfTheGroup(observation);
@@ -32,7 +32,7 @@ final class ClusterFinder {
                 .toList();
         List<Serving> healthy =
                 only(answers, Serving.class).filter(Serving::healthy).toList();
-        return healthy.isEmpty() ? withoutQuorum(answers, peers) : withQuorum(healthy, peers);
+        return healthy.isEmpty() ? findWithoutQuorum(answers, peers) : findWithQuorum(healthy, peers);
     }
 
     /**
@@ -53,15 +53,15 @@ final class ClusterFinder {
         return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
     }
 
-    private static Found withQuorum(List<Serving> healthy, Map<Address, PeerState> peers) {
+    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers) {
         List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
         if (ids.size() > 1) {
-            return new Found(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
+            return new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
         }
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
                 .map(source -> view(source.cluster(), source.members(), source.leader(), peers));
-        return new Found(view.isPresent() ? Kind.QUORUM : Kind.NO_RELIABLE_LIST, ids, view);
+        return new FoundClusters(view.isPresent() ? Kind.QUORUM : Kind.NO_RELIABLE_LIST, ids, view);
     }
 
     /** The leader with the latest term, because a former leader may not have noticed that it was replaced. */
@@ -101,13 +101,13 @@ final class ClusterFinder {
         return one.size() == other.size() && new HashSet<>(one).equals(new HashSet<>(other));
     }
 
-    private static Found withoutQuorum(List<PeerState> answers, Map<Address, PeerState> peers) {
+    private static FoundClusters findWithoutQuorum(List<PeerState> answers, Map<Address, PeerState> peers) {
         List<ClusterId> ids = only(answers, MemberWithData.class)
                 .map(MemberWithData::cluster)
                 .distinct()
                 .toList();
         if (ids.size() != 1) {
-            return new Found(ids.isEmpty() ? Kind.NOTHING : Kind.SEVERAL_WITHOUT_QUORUM, ids, Optional.empty());
+            return new FoundClusters(ids.isEmpty() ? Kind.NOTHING : Kind.SEVERAL_WITHOUT_QUORUM, ids, Optional.empty());
         }
         List<Member> members = only(answers, Serving.class)
                 .filter(peer -> !peer.members().isEmpty())
@@ -115,7 +115,7 @@ final class ClusterFinder {
                 .map(Serving::members)
                 .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
                 .orElse(List.of());
-        return new Found(Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers)));
+        return new FoundClusters(Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers)));
     }
 
     private static ClusterView view(
@@ -164,7 +164,7 @@ final class ClusterFinder {
                 .map(state -> asSeenOf(member, cluster, state))
                 .toList();
         return seen.stream()
-                .filter(state -> !dark(state))
+                .filter(state -> !isDark(state))
                 .findFirst()
                 .or(() -> seen.stream().filter(Silent.class::isInstance).findFirst())
                 .orElseGet(NotServing::new);
@@ -174,7 +174,7 @@ final class ClusterFinder {
      * Whether a probe found no etcd. Silence counts, because the address of a terminated instance does not refuse
      * connections. An address that was not probed does not count.
      */
-    static boolean dark(PeerState state) {
+    static boolean isDark(PeerState state) {
         return state instanceof NotServing || (state instanceof Silent && !state.equals(Silent.NOT_ASKED));
     }
 

@@ -60,7 +60,7 @@ public final class Conditions {
             reportCorruption();
             return;
         }
-        Found found = ClusterFinder.find(observation);
+        FoundClusters found = ClusterFinder.find(observation);
         found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
             checkVersionSkew(view);
@@ -91,7 +91,7 @@ public final class Conditions {
 
     private void checkNoQuorum(ClusterView view) {
         List<Member> missing = view.voters().stream()
-                .filter(voter -> Removal.dark(voter, view))
+                .filter(voter -> Removal.isDark(voter, view))
                 .toList();
         List<Member> gone = missing.stream().filter(this::isGone).toList();
         int voters = view.voters().size();
@@ -148,7 +148,7 @@ public final class Conditions {
             add(
                     Kind.SEVERAL_CLUSTERS,
                     "group " + group.name() + " has members of more than one cluster: " + ids(clusters),
-                    Found.WAY_OUT_OF_SEVERAL);
+                    FoundClusters.WAY_OUT_OF_SEVERAL);
         }
     }
 

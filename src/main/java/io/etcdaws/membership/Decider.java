@@ -30,11 +30,11 @@ public final class Decider {
 
     public static Decision decide(Observation observation, Policy policy) {
         Decider decider = new Decider(observation, policy);
-        Found found = ClusterFinder.find(observation);
+        FoundClusters found = ClusterFinder.find(observation);
         return policy.role() == Role.PROXY ? decider.followMembers(found) : decider.decideForMember(found);
     }
 
-    private Decision decideForMember(Found found) {
+    private Decision decideForMember(FoundClusters found) {
         return Restoring.decide(found, observation, policy)
                 .or(() -> Leaving.decideIfTerminating(found, observation, policy))
                 .or(() -> Restart.refuseDataWithoutLog(observation.dataDirectory()))
@@ -47,7 +47,7 @@ public final class Decider {
                 .orElseGet(() -> decideByClusterState(found));
     }
 
-    private Optional<Decision> refuseSeveralClusters(Found found) {
+    private Optional<Decision> refuseSeveralClusters(FoundClusters found) {
         return found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters(found)) : Optional.empty();
     }
 
@@ -69,13 +69,13 @@ public final class Decider {
     }
 
     /** Decides for a node that is not terminating, after the group's answer was confirmed. */
-    private Decision decideByClusterState(Found found) {
+    private Decision decideByClusterState(FoundClusters found) {
         return switch (found.kind()) {
             case QUORUM -> {
                 ClusterView view = found.view().orElseThrow();
-                yield Leaving.decideIfAtRisk(view, observation, policy).orElseGet(() -> withQuorum(view));
+                yield Leaving.decideIfAtRisk(view, observation, policy).orElseGet(() -> decideWithQuorum(view));
             }
-            case NO_QUORUM -> withoutQuorum(found.view().orElseThrow());
+            case NO_QUORUM -> decideWithoutQuorum(found.view().orElseThrow());
             case NO_RELIABLE_LIST -> waitForReliableList(found.ids().get(0));
             case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> decideForSeveralClusters(found);
             case NOTHING ->
@@ -85,7 +85,7 @@ public final class Decider {
         };
     }
 
-    private Decision withQuorum(ClusterView view) {
+    private Decision decideWithQuorum(ClusterView view) {
         Optional<Member> own = Self.in(view, observation);
         if (own.isEmpty()) {
             Optional<ClusterId> ofData = observation.dataDirectory().cluster();
@@ -123,7 +123,7 @@ public final class Decider {
         String lost = "this node's data directory is empty, but the cluster still lists it as a member";
         // Only a refused connection proves that no etcd runs here. Silence means that it hangs.
         PeerState here = observation.ownEtcd();
-        if (!(here instanceof NotServing) || !Removal.dark(own, view)) {
+        if (!(here instanceof NotServing) || !Removal.isDark(own, view)) {
             return Wait.untilSafe(
                     "etcd on this node to stop",
                     here instanceof Serving
@@ -219,7 +219,7 @@ public final class Decider {
         return Restart.decide(why, observation, policy);
     }
 
-    private Decision withoutQuorum(ClusterView view) {
+    private Decision decideWithoutQuorum(ClusterView view) {
         if (observation.dataDirectory().holdsData()) {
             return restart("its cluster has no quorum until more members start");
         }
@@ -260,19 +260,19 @@ public final class Decider {
                         "cluster " + cluster + " serves, but its leader does not answer this node"));
     }
 
-    private Decision decideForSeveralClusters(Found found) {
+    private Decision decideForSeveralClusters(FoundClusters found) {
         boolean starts =
                 policy.role() == Role.MEMBER && !observation.continuity().settled();
         if (starts && observation.dataDirectory().holdsData()) {
             return restart("the group has members of more than one cluster");
         }
-        String wayOut = Found.WAY_OUT_OF_SEVERAL;
+        String wayOut = FoundClusters.WAY_OUT_OF_SEVERAL;
         Reason reason = Rule.SEVERAL_CLUSTERS.because(
                 "the group has members of more than one cluster: " + found.ids(), Describe.peers(observation));
         return found.serves() ? new Refuse(wayOut, reason) : Wait.untilSafe("one cluster with quorum", wayOut, reason);
     }
 
-    private Decision followMembers(Found found) {
+    private Decision followMembers(FoundClusters found) {
         if (found.isSeveral()) {
             return decideForSeveralClusters(found);
         }

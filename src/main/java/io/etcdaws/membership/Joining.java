@@ -85,7 +85,7 @@ final class Joining {
         String why = "cluster " + view.id() + " serves, but the group also has members of another cluster";
         return Optional.of(Wait.untilSafe(
                 "one cluster with quorum",
-                Found.WAY_OUT_OF_SEVERAL,
+                FoundClusters.WAY_OUT_OF_SEVERAL,
                 Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
     }
 

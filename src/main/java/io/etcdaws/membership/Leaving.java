@@ -54,7 +54,7 @@ public final class Leaving {
     }
 
     /** The decision of a terminating node; empty for other nodes. */
-    static Optional<Decision> decideIfTerminating(Found found, Observation observation, Policy policy) {
+    static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, Policy policy) {
         return ifNoticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
                 .map(leaving -> leaving.prepareTermination(found));
@@ -104,7 +104,7 @@ public final class Leaving {
         return policy.periodic().flatMap(periodic -> notice.map(it -> new Leaving(it, observation, policy, periodic)));
     }
 
-    private Decision prepareTermination(Found found) {
+    private Decision prepareTermination(FoundClusters found) {
         if (observation.group().desiredCapacity() == 0) {
             return allowTermination(
                     "the group's desired capacity is 0, so the whole cluster is being shut down; members and data"
@@ -138,8 +138,8 @@ public final class Leaving {
         return hold("a cluster with quorum", why);
     }
 
-    private boolean isNoMember(Found found) {
-        return found.kind() == Found.Kind.NOTHING
+    private boolean isNoMember(FoundClusters found) {
+        return found.kind() == FoundClusters.Kind.NOTHING
                 || found.withoutQuorum().stream()
                         .anyMatch(view -> Self.in(view, observation).isEmpty());
     }

@@ -30,7 +30,7 @@ final class OldData {
         this.policy = policy;
     }
 
-    static Optional<Decision> decide(Found found, Observation observation, Policy policy) {
+    static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
         return observation
                 .dataDirectory()
                 .identity()
@@ -38,7 +38,7 @@ final class OldData {
                 .flatMap(old -> old.setAsideIfReplaced(found).or(() -> old.setAsideIfRemoved(found)));
     }
 
-    private Optional<Decision> setAsideIfReplaced(Found found) {
+    private Optional<Decision> setAsideIfReplaced(FoundClusters found) {
         Optional<ClusterTag> tag = observation.tag().filter(it -> it.replaces(own.cluster()));
         if (tag.isEmpty()) {
             return Optional.empty();
@@ -68,7 +68,7 @@ final class OldData {
                 .anyMatch(forming -> forming.members().stream().anyMatch(member -> Self.isHere(member, observation)));
     }
 
-    private Optional<Decision> setAsideIfRemoved(Found found) {
+    private Optional<Decision> setAsideIfRemoved(FoundClusters found) {
         return found.withQuorum()
                 .filter(view -> view.id().equals(own.cluster())
                         && view.find(own.member()).isEmpty())

@@ -47,7 +47,7 @@ final class Removal {
 
     static Verdict judge(Member member, ClusterView view, Observation observation, Policy policy) {
         Sighting sighting = observation.sightings().get(member.id());
-        if (sighting == null || foreign(member, sighting) || !dark(member, view)) {
+        if (sighting == null || foreign(member, sighting) || !isDark(member, view)) {
             return Verdict.STAYS;
         }
         Optional<Duration> proof = timeToProve(sighting, policy);
@@ -82,8 +82,8 @@ final class Removal {
     }
 
     /** Whether no etcd answers as this member. */
-    static boolean dark(Member member, ClusterView view) {
-        return ClusterFinder.dark(view.stateOf(member));
+    static boolean isDark(Member member, ClusterView view) {
+        return ClusterFinder.isDark(view.stateOf(member));
     }
 
     /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */

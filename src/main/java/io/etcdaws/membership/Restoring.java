@@ -37,7 +37,7 @@ public final class Restoring {
 
     // What every node does while a snapshot is restored.
 
-    static Optional<Decision> decide(Found found, Observation observation, Policy policy) {
+    static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
         Optional<ClusterTag> tag = observation.tag();
         Optional<Restore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
@@ -65,7 +65,7 @@ public final class Restoring {
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
     }
 
-    private static Decision cancel(ClusterTag tag, Found found, Observation observation) {
+    private static Decision cancel(ClusterTag tag, FoundClusters found, Observation observation) {
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<ClusterTag> before = cancelled(tag, found);
         if (before.isPresent()) {
@@ -75,21 +75,21 @@ public final class Restoring {
         }
         Reason reason = reason("another cluster serves, which " + restores + " may not see", observation);
         return Wait.untilSafe(
-                "only the restored cluster, or the one before it, to serve", Found.WAY_OUT_OF_SEVERAL, reason);
+                "only the restored cluster, or the one before it, to serve", FoundClusters.WAY_OUT_OF_SEVERAL, reason);
     }
 
     /**
      * The tag without the restore if the cluster that it would replace still serves. An etcd that was started by
      * mistake does not count.
      */
-    private static Optional<ClusterTag> cancelled(ClusterTag tag, Found found) {
+    private static Optional<ClusterTag> cancelled(ClusterTag tag, FoundClusters found) {
         return found.serving()
                 .filter(serving -> tag.replaced().isEmpty() || tag.replaced().contains(serving.toString()))
                 .map(tag::served);
     }
 
     /** Whether the restored cluster serves, or this node has its data. */
-    private static boolean isRestored(ClusterTag tag, Found found, Observation observation) {
+    private static boolean isRestored(ClusterTag tag, FoundClusters found, Observation observation) {
         return found.serving().filter(tag::names).isPresent()
                 || observation.identity().stream().anyMatch(own -> tag.names(own.cluster()));
     }
@@ -152,7 +152,7 @@ public final class Restoring {
                             + ". If that instance is lost, terminate it first",
                     "another restore is under way on " + on));
         }
-        Found found = ClusterFinder.find(observation);
+        FoundClusters found = ClusterFinder.find(observation);
         List<String> outside = membersOutside(observation);
         if (!outside.isEmpty()) {
             return Optional.of(outsideTheGroup(outside));
@@ -160,7 +160,7 @@ public final class Restoring {
         return replace ? Optional.empty() : mayStillServe(found, observation);
     }
 
-    private static Optional<Refuse> mayStillServe(Found found, Observation observation) {
+    private static Optional<Refuse> mayStillServe(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(refuse(
                     "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
@@ -206,7 +206,7 @@ public final class Restoring {
     }
 
     private static boolean mayServe(PeerState state, @Nullable Sighting sighting) {
-        boolean answers = !ClusterFinder.dark(state) && !state.equals(PeerState.Silent.NOT_ASKED);
+        boolean answers = !ClusterFinder.isDark(state) && !state.equals(PeerState.Silent.NOT_ASKED);
         boolean exists =
                 sighting != null && !sighting.state().terminal() && sighting.state() != InstanceState.NOT_FOUND;
         return answers || exists;

@@ -10,7 +10,7 @@ import java.util.Optional;
 public record SeenCluster(ClusterView view, boolean quorate) {
     /** Empty if there is no cluster, more than one, or no reliable member list. */
     public static Optional<SeenCluster> in(Observation observation) {
-        Found found = ClusterFinder.find(observation);
+        FoundClusters found = ClusterFinder.find(observation);
         return found.view().map(view -> new SeenCluster(view, found.serves()));
     }
 

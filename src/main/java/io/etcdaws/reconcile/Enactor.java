@@ -127,7 +127,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
         log.info("{}; running peers-file.on-change", written);
         rounds.setActivity("running peers-file.on-change");
         var replyTo = rounds.replyToAction(ChangeCommand.Result.class, result -> {
-            run.narrator().commandEnded(result);
+            run.narrator().logCommandResult(result);
             if (!run.isPeriodic()) {
                 return allowStart(written);
             }
@@ -151,7 +151,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
         }
         boolean nothingLeft = rounds.decision().orElse(null) instanceof Converged
                 || run.policy().role() == Role.PROXY;
-        return nothingLeft ? rounds.converged(result) : rounds.continueAfter(pacing.settling(), result);
+        return nothingLeft ? rounds.endConverged(result) : rounds.continueAfter(pacing.settling(), result);
     }
 
     /** Ends a one-shot run, so that etcd can start. */
@@ -279,7 +279,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
                 yield rounds.continueAfter(Duration.ZERO, outcome.detail());
             }
             case OVERTAKEN -> {
-                run.narrator().blocked(outcome.detail() + "; checking again", run.now());
+                run.narrator().logObstacle(outcome.detail() + "; checking again", run.now());
                 yield rounds.waitBrieflyFor("the members to stay unchanged");
             }
             case UNCERTAIN -> {
@@ -288,7 +288,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             }
             case LOCKED -> {
                 String change = ((ChangeOutcome.Locked) outcome).holder() + " to finish its membership change";
-                run.narrator().blocked("waiting for " + change, run.now());
+                run.narrator().logObstacle("waiting for " + change, run.now());
                 yield rounds.waitBrieflyFor(change);
             }
             case REFUSED -> onRefused((ChangeOutcome.Refused) outcome);

@@ -19,7 +19,7 @@ public interface LocalFiles {
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
      */
-    record Found(
+    record Contents(
             DataDirectory dataDirectory,
             Optional<String> peersFile,
             Optional<InstanceId> machine,
@@ -49,14 +49,14 @@ public interface LocalFiles {
         }
     }
 
-    Found look();
+    Contents look();
 
     /**
      * Also loads the current certificates and password for the etcd client.
      *
      * @throws Unusable if one of these files cannot be used
      */
-    Found read() throws Unusable;
+    Contents read() throws Unusable;
 
     /** Takes the lock on the start of etcd; false if another etcd-aws process has it. */
     boolean tryLock();

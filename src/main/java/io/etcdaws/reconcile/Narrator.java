@@ -45,7 +45,7 @@ final class Narrator {
         this.reminder = mode == Mode.PERIODIC ? RARELY : SOON;
     }
 
-    void observed(Observation observation) {
+    void logObservation(Observation observation) {
         if (!log.isInfoEnabled()) {
             return;
         }
@@ -71,7 +71,7 @@ final class Narrator {
      *
      * @param left the time until the run times out; empty in periodic mode
      */
-    void decided(Decision decided, Instant now, Optional<Duration> left) {
+    void logDecision(Decision decided, Instant now, Optional<Duration> left) {
         Reason reason = decided.reason();
         if (decided instanceof Wait wait) {
             // The text may contain a countdown, which makes no new wait.
@@ -101,14 +101,14 @@ final class Narrator {
     }
 
     /** Logs why a round did nothing, if that is new or was not logged for a while. */
-    void blocked(String why, Instant now) {
+    void logObstacle(String why, Instant now) {
         if (obstacle.isDue(why, now)) {
             log.info("{}", why);
         }
     }
 
     /** Logs what needs attention, once when it starts and once when it is resolved. */
-    void conditions(List<Condition> conditions) {
+    void logConditions(List<Condition> conditions) {
         conditions.stream()
                 .filter(condition -> !conditionsBefore.contains(condition))
                 .forEach(condition -> log.warn("{}", condition));
@@ -119,13 +119,13 @@ final class Narrator {
     }
 
     /** Logs why a round failed, if that is new or was not logged for a while. */
-    void failed(String why, Duration pause, Instant now) {
+    void logFailure(String why, Duration pause, Instant now) {
         if (obstacle.isDue(why, now)) {
             log.error("{}; retrying in {}", why, Describe.duration(pause));
         }
     }
 
-    void commandEnded(ChangeCommand.Result result) {
+    void logCommandResult(ChangeCommand.Result result) {
         log.atLevel(result.succeeded() ? Level.INFO : Level.ERROR).log("peers-file.on-change {}", result.description());
     }
 

@@ -172,7 +172,7 @@ final class ObservationDraft {
         return known != null && Duration.between(known.lastRead(), now).compareTo(lookUpMaxAge) < 0;
     }
 
-    void lookedUp(GroupSource.Found found, Instant at) {
+    void lookedUp(GroupSource.Instances found, Instant at) {
         foundById.putAll(found.byId());
         foundByAddress.putAll(found.byAddress());
         lookedUpAt = at;
@@ -187,7 +187,7 @@ final class ObservationDraft {
         return memory;
     }
 
-    Observation finish(Instant now, LocalFiles.Found files, Situation situation) {
+    Observation finish(Instant now, LocalFiles.Contents files, Situation situation) {
         Map<MemberId, Sighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
         Set<MemberId> serving = servingVoters();

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  *
  * @param otherwise the next step if such a start is not known to be safe
  */
-record OwnDataStart(Run run, Enactor enactor, LocalFiles.Found files, Supplier<Behavior<Command>> otherwise) {
+record OwnDataStart(Run run, Enactor enactor, LocalFiles.Contents files, Supplier<Behavior<Command>> otherwise) {
     /** AWS answers within half a second. Without a network, this delays the start of etcd. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -62,7 +62,7 @@ record OwnDataStart(Run run, Enactor enactor, LocalFiles.Found files, Supplier<B
         if (decided.isEmpty()) {
             return otherwise.get();
         }
-        run.narrator().decided(decided.get(), run.now(), Optional.empty());
+        run.narrator().logDecision(decided.get(), run.now(), Optional.empty());
         return enactor.carryOut(decided.get(), Map.of());
     }
 }

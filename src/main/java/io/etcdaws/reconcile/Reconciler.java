@@ -94,7 +94,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Recheck recheck = Recheck.NONE;
     private Optional<Instant> groupMissingSince = Optional.empty();
 
-    private Reconciler(Run run, CompletableFuture<Outcome> result) {
+    private Reconciler(Run run, CompletableFuture<RunResult> result) {
         super(run.mailbox().context());
         this.run = run;
         this.services = run.services();
@@ -108,7 +108,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Starts a run, which completes the result when it ends. */
     public static Behavior<Command> create(
-            Services services, Policy policy, ReconcileSettings settings, CompletableFuture<Outcome> result) {
+            Services services, Policy policy, ReconcileSettings settings, CompletableFuture<RunResult> result) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             context.watch(services.metadata());
             context.watch(services.observing().groupScanner());
@@ -173,7 +173,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return !situation.settled && !run.isPlan() && run.policy().role() == Role.MEMBER;
     }
 
-    private Behavior<Command> startWithOwnData(LocalFiles.Found files) {
+    private Behavior<Command> startWithOwnData(LocalFiles.Contents files) {
         situation.files = Optional.of(files);
         return files.dataDirectory().holdsData()
                 ? new OwnDataStart(run, enactor, files, this::readMetadata).askAwsFirst()
@@ -224,7 +224,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     /** Locks the start of etcd against other etcd-aws processes on this machine. A plan changes nothing and needs no lock. */
-    private Optional<LocalFiles.Found> lockAndRead() throws LocalFiles.Unusable {
+    private Optional<LocalFiles.Contents> lockAndRead() throws LocalFiles.Unusable {
         LocalFiles files = services.files();
         return run.isPlan() || files.tryLock() ? Optional.of(files.read()) : Optional.empty();
     }
@@ -259,7 +259,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Behavior<Command> onAwsFailed(AwsFailure failure) {
         if (situation.isInterrupted() && rounds.observation().isPresent()) {
             String next = "; EC2 terminates this instance within two minutes, so this node uses the last answer";
-            run.narrator().blocked(failure.getMessage() + next, run.now());
+            run.narrator().logObstacle(failure.getMessage() + next, run.now());
             return observe(Optional.of(failure));
         }
         boolean missing = failure.kind() == Kind.NOT_IN_GROUP || failure.kind() == Kind.NOT_FOUND;
@@ -270,7 +270,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             if (Duration.between(since, run.now()).compareTo(confirmAfter) < 0) {
                 String next = "; checking again for " + Describe.duration(confirmAfter)
                         + ", because the answers of AWS may be delayed";
-                run.narrator().blocked(failure.getMessage() + next, run.now());
+                run.narrator().logObstacle(failure.getMessage() + next, run.now());
                 return rounds.waitFor("the group to list this instance");
             }
         }
@@ -279,7 +279,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     // Decide.
 
-    private Behavior<Command> decide(ObservationDraft draft, LocalFiles.Found files, Optional<AwsFailure> withoutAws) {
+    private Behavior<Command> decide(ObservationDraft draft, LocalFiles.Contents files, Optional<AwsFailure> withoutAws) {
         if (rounds.isFinishing()) {
             return this;
         }
@@ -298,7 +298,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         groupMissingSince = Optional.empty();
         situation.group = Optional.of(seen.group());
         memory = draft.memory().with(draft.memory().periodic().withDecision(decided, run.now()));
-        run.narrator().observed(seen);
+        run.narrator().logObservation(seen);
         rounds.decided(seen, decided);
         if (run.isPlan()) {
             // A plan only waits for time to pass, so that it can show what happens then.
@@ -306,7 +306,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             return early ? rounds.waitFor("time to pass") : rounds.endRun(RunResult.planned(decided));
         }
         Duration left = Duration.between(run.now(), deadline);
-        run.narrator().decided(decided, run.now(), run.isPeriodic() ? Optional.empty() : Optional.of(left));
+        run.narrator().logDecision(decided, run.now(), run.isPeriodic() ? Optional.empty() : Optional.of(left));
         return enactor.carryOut(decided, draft.asked());
     }
 }

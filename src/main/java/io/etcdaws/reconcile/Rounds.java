@@ -25,7 +25,7 @@ final class Rounds {
     private final Run run;
     private final Pacing pacing;
     private final Supplier<Behavior<Command>> nextRound;
-    private final CompletableFuture<Outcome> outcome;
+    private final CompletableFuture<RunResult> outcome;
 
     private long number;
     private Instant startedAt = Instant.MIN;
@@ -42,7 +42,7 @@ final class Rounds {
     private int actionsUnderWay;
     private boolean finishing;
 
-    Rounds(Run run, Pacing pacing, Supplier<Behavior<Command>> nextRound, CompletableFuture<Outcome> outcome) {
+    Rounds(Run run, Pacing pacing, Supplier<Behavior<Command>> nextRound, CompletableFuture<RunResult> outcome) {
         this.run = run;
         this.pacing = pacing;
         this.nextRound = nextRound;
@@ -64,8 +64,8 @@ final class Rounds {
         decidedInThisRound = true;
         urgent = false;
         conditions = new ArrayList<>(Conditions.of(seen, run.policy()));
-        run.situation().files.flatMap(LocalFiles.Found::expiring).ifPresent(conditions::add);
-        run.narrator().conditions(conditions);
+        run.situation().files.flatMap(LocalFiles.Contents::expiring).ifPresent(conditions::add);
+        run.narrator().logConditions(conditions);
     }
 
     long number() {
@@ -115,7 +115,7 @@ final class Rounds {
         return endRound(result, false, false, pause);
     }
 
-    Behavior<Command> converged(String result) {
+    Behavior<Command> endConverged(String result) {
         return endRound(result, false, true, pacing.regular());
     }
 
@@ -136,7 +136,7 @@ final class Rounds {
             return endRun(failure);
         }
         Duration pause = untilHeartbeatAtMost(pacing.afterFailure());
-        run.narrator().failed(failure.message(), pause, run.now());
+        run.narrator().logFailure(failure.message(), pause, run.now());
         return endRound(failure.message(), true, false, pause);
     }
 
@@ -202,7 +202,7 @@ final class Rounds {
 
     Behavior<Command> endRun(RunResult result) {
         run.services().files().unlock();
-        outcome.complete(new Outcome(result.exitCode(), result.message(), observation, decision));
+        outcome.complete(new RunResult(result.exitCode(), result.message(), observation, decision));
         return Behaviors.stopped();
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.membership.Observation;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Refuse;
@@ -11,11 +12,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The result of a run.
+ * The result of a run, with what it saw and decided last.
  *
  * @param message what was done; or what failed, and how to fix it
  */
-record RunResult(ExitCode exitCode, String message) {
+public record RunResult(ExitCode exitCode, String message, Optional<Observation> observation, Optional<Decision> decision) {
+    public RunResult(ExitCode exitCode, String message) {
+        this(exitCode, message, Optional.empty(), Optional.empty());
+    }
+
     static RunResult planned(Decision decision) {
         return new RunResult(ExitCode.DONE, "planned: " + decision.summary());
     }

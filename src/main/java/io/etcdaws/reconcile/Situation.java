@@ -16,7 +16,7 @@ final class Situation {
     Optional<Group> group = Optional.empty();
 
     /** The local files at the start of the last round. */
-    Optional<LocalFiles.Found> files = Optional.empty();
+    Optional<LocalFiles.Contents> files = Optional.empty();
 
     /** The lifecycle state whose action is completed, or is not ours. */
     Optional<LifecycleState> handled = Optional.empty();

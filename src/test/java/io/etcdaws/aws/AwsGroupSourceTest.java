@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.aws.GroupSource.Found;
+import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Group;
@@ -161,7 +161,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
                 element("privateIpAddressesSet/item/privateIpAddress", "10.0.0.33"),
                 element("ipv6AddressesSet/item/ipv6Address", "2001:db8::3"));
         instancesAre(running(1), running(2), instance(3, "stopped", nic));
-        Found found = lookUp(Set.of(id(2), id(9)), "10.0.0.33", "2001:db8:0:0::3", "host-3", "10.9.9.9");
+        Instances found = lookUp(Set.of(id(2), id(9)), "10.0.0.33", "2001:db8:0:0::3", "host-3", "10.9.9.9");
         assertEquals(Map.of(id(2), found(2, ""), id(9), notFound(9, "", "")), found.byId());
         assertEquals(
                 addresses("10.0.0.33", "2001:db8::3", "host-3"),
@@ -194,7 +194,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
 
     @Test
     void looksNothingUpWhenNothingIsAskedFor() {
-        assertEquals(new Found(Map.of(), Map.of()), lookUp(Set.of()));
+        assertEquals(new Instances(Map.of(), Map.of()), lookUp(Set.of()));
         assertEquals(List.of(), server.requests());
     }
 
@@ -326,7 +326,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
         return get(source().rescan(NODE, known));
     }
 
-    private Found lookUp(Set<InstanceId> ids, String... hosts) {
+    private Instances lookUp(Set<InstanceId> ids, String... hosts) {
         return get(source().lookUp(NODE, ids, addresses(hosts)));
     }
 

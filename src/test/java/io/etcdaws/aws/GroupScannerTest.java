@@ -41,7 +41,7 @@ class GroupScannerTest {
     private static final Node NODE = TestSettings.NODE;
     private static final Group GROUP = new Group("etcd", 3, List.of(), Optional.empty());
     private static final Group GROWN = new Group("etcd", 5, List.of(), Optional.empty());
-    private static final GroupSource.Found FOUND = new GroupSource.Found(Map.of(), Map.of());
+    private static final GroupSource.Instances FOUND = new GroupSource.Instances(Map.of(), Map.of());
     private static final Instant NOON = Samples.T0;
     private static final InstanceId ONE = new InstanceId("i-00000001");
     private static final InstanceId TWO = new InstanceId("i-00000002");
@@ -50,7 +50,7 @@ class GroupScannerTest {
     private final Calls<Node, Group> scans = new Calls<>();
     private final Calls<Node, Group> glances = new Calls<>();
     private final Calls<Group, Optional<Group>> rescans = new Calls<>();
-    private final Calls<Set<InstanceId>, GroupSource.Found> lookUps = new Calls<>();
+    private final Calls<Set<InstanceId>, GroupSource.Instances> lookUps = new Calls<>();
     private final TestProbe<ScanReply> asker = OneThread.KIT.createTestProbe();
     private final TestProbe<LookUpReply> lookUpAsker = OneThread.KIT.createTestProbe();
     private Instant now = NOON;
@@ -72,7 +72,7 @@ class GroupScannerTest {
                 }
 
                 @Override
-                public CompletionStage<Found> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+                public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
                     return lookUps.ask(ids);
                 }
             },
@@ -317,7 +317,7 @@ class GroupScannerTest {
         lookUp(ONE);
         lookUps.next();
         lookUp(TWO);
-        Call<Set<InstanceId>, GroupSource.Found> second = lookUps.next();
+        Call<Set<InstanceId>, GroupSource.Instances> second = lookUps.next();
         assertEquals(Set.of(TWO), second.question());
         second.answer().complete(FOUND);
         lookUpAsker.expectMessage(new LookedUp(FOUND, NOON));

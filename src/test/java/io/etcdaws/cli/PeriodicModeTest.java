@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.Reconciler;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class PeriodicModeTest {
     private final ActorTestKit testKit = ActorTestKit.create();
     private final TestProbe<Started> started = testKit.createTestProbe();
     private final Queue<Runnable> loads = new ConcurrentLinkedQueue<>();
-    private final CompletableFuture<Outcome> result = new CompletableFuture<>();
+    private final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
     @AfterEach
     void shutdown() {
@@ -69,7 +69,7 @@ final class PeriodicModeTest {
     }
 
     /** The failure of periodic mode after its reconciler runs this action and stops. */
-    private Throwable failure(Consumer<CompletableFuture<Outcome>> reconciler) {
+    private Throwable failure(Consumer<CompletableFuture<RunResult>> reconciler) {
         spawn((settings, outcome) -> Behaviors.setup(context -> {
             reconciler.accept(outcome);
             return Behaviors.stopped();
@@ -80,18 +80,18 @@ final class PeriodicModeTest {
 
     /** The interval is 30 s at first, 20 s after one reload, and 40 s after another. */
     private ActorRef<PeriodicMode.Command> spawn(
-            BiFunction<Settings, CompletableFuture<Outcome>, Behavior<Reconciler.Command>> reconciler) {
+            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler) {
         var reloaded = List.of(every(20), every(40)).iterator();
         var parts = new PeriodicMode.Parts(Optional.empty(), reloaded::next, reconciler, problem -> {}, loads::add);
         return testKit.spawn(PeriodicMode.create(parts, every(30), result));
     }
 
     /** A fake reconciler that reports its start and stops on request. */
-    private Behavior<Reconciler.Command> reconciler(Settings settings, CompletableFuture<Outcome> outcome) {
+    private Behavior<Reconciler.Command> reconciler(Settings settings, CompletableFuture<RunResult> outcome) {
         return Behaviors.setup(context -> {
             started.ref().tell(new Started(settings, context.getSelf()));
             return Behaviors.receiveMessage(finish -> {
-                outcome.complete(new Outcome(ExitCode.DONE, "stopped", Optional.empty(), Optional.empty()));
+                outcome.complete(new RunResult(ExitCode.DONE, "stopped"));
                 return Behaviors.stopped();
             });
         });

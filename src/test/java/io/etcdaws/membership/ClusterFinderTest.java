@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.Found.Kind;
+import io.etcdaws.membership.FoundClusters.Kind;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterFinderTest {
     private final Scene scene = Scene.of("d").instances("a", "b", "c").members("a", "b", "c");
 
-    private Found found(String peers) {
+    private FoundClusters found(String peers) {
         scene.list("none", "").list("a", "a").list("b", "b").list("ab", "a, b").list("abcd", "a, b, c, d unnamed");
         return ClusterFinder.find(scene.peers(peers).observation());
     }
@@ -74,7 +74,7 @@ class ClusterFinderTest {
 
     @Test
     void withoutQuorumTheListOfTheMemberThatKnowsMostCounts() {
-        Found found = found("a no-quorum list a term 2 index 90, b no-quorum term 3 index 10");
+        FoundClusters found = found("a no-quorum list a term 2 index 90, b no-quorum term 3 index 10");
         ClusterView view = found.withoutQuorum().orElseThrow();
         assertEquals(3, view.members().size());
         assertFalse(view.healthy(view.members().get(0)));
@@ -95,6 +95,6 @@ class ClusterFinderTest {
         ClusterView view = scene.peers("a leader, " + peers).view();
         Member member = view.members().get(2);
         assertEquals(state, view.stateOf(member).getClass().getSimpleName());
-        assertEquals(dark, Removal.dark(member, view));
+        assertEquals(dark, Removal.isDark(member, view));
     }
 }

@@ -21,7 +21,7 @@ final class FakeFiles implements LocalFiles {
     final List<String> done = new ArrayList<>();
 
     @Override
-    public Found read() throws Unusable {
+    public Contents read() throws Unusable {
         if (unusable.isPresent()) {
             throw new Unusable(unusable.get(), new IOException());
         }
@@ -29,11 +29,11 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public Found look() {
+    public Contents look() {
         if (unforeseen) {
             throw new IllegalStateException("unforeseen");
         }
-        return new Found(data, peersFile, machine, etcdEndedEarly, expiring);
+        return new Contents(data, peersFile, machine, etcdEndedEarly, expiring);
     }
 
     @Override

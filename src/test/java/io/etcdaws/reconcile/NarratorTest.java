@@ -55,7 +55,7 @@ class NarratorTest {
     }
 
     private void decided(Decision decision, int second) {
-        narrator.decided(decision, T0.plusSeconds(second), Optional.of(Duration.ofSeconds(60)));
+        narrator.logDecision(decision, T0.plusSeconds(second), Optional.of(Duration.ofSeconds(60)));
     }
 
     private static Wait waitFor(String what) {
@@ -83,7 +83,7 @@ class NarratorTest {
     void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
         for (String error : List.of("no route to host", "timed out")) {
             logged.list.clear();
-            narrator.observed(Samples.observation(
+            narrator.logObservation(Samples.observation(
                     T0,
                     Samples.SELF,
                     Samples.group(Samples.instance(2)),
@@ -105,17 +105,17 @@ class NarratorTest {
     void logsWhatBlocksADecision() {
         for (int second = 0; second < 10; second++) {
             decided(new KeepPeersFile(REASON), second);
-            narrator.blocked("somebody else is at it", T0.plusSeconds(second));
+            narrator.logObstacle("somebody else is at it", T0.plusSeconds(second));
         }
         assertLogged(KEPT, "somebody else is at it");
-        narrator.blocked("somebody else is at it", T0.plusSeconds(10));
-        narrator.blocked("it is too late", T0.plusSeconds(11));
+        narrator.logObstacle("somebody else is at it", T0.plusSeconds(10));
+        narrator.logObstacle("it is too late", T0.plusSeconds(11));
         assertLogged(KEPT, "somebody else is at it", "somebody else is at it", "it is too late");
     }
 
     @Test
     void logsTheFixForAnEndlessWait() {
-        narrator.decided(new Wait("quorum", Until.SAFE, "bring back the others", REASON), T0, Optional.empty());
+        narrator.logDecision(new Wait("quorum", Until.SAFE, "bring back the others", REASON), T0, Optional.empty());
         assertLogged("waiting for quorum: there are data (rule start-with-own-data). To fix: bring back the others");
     }
 }

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.aws.GroupSource.Found;
+import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Group;

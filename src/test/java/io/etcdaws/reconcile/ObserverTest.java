@@ -17,7 +17,7 @@ import io.etcdaws.aws.AwsFailures;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.Scan;
-import io.etcdaws.aws.GroupSource.Found;
+import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;

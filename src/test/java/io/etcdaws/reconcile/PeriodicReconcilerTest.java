@@ -16,7 +16,7 @@ import io.etcdaws.aws.AwsFailures;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.LookedUp;
-import io.etcdaws.aws.GroupSource.Found;
+import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.membership.ClusterTag;

@@ -81,7 +81,7 @@ abstract class ReconcilerFixture {
     final List<Round> rounds = new ArrayList<>();
     final List<Audit> audits = new ArrayList<>();
     final FakePeers etcd = new FakePeers();
-    final List<Outcome> outcomes = new ArrayList<>();
+    final List<RunResult> outcomes = new ArrayList<>();
 
     Executor disk = Runnable::run;
     boolean breakingChanger;
@@ -149,7 +149,7 @@ abstract class ReconcilerFixture {
                 listener);
         runs.add(OneThread.KIT.spawn(Reconciler.create(services, policy, settings, new CompletableFuture<>() {
             @Override
-            public boolean complete(Outcome outcome) {
+            public boolean complete(RunResult outcome) {
                 outcomes.add(outcome);
                 return super.complete(outcome);
             }
@@ -277,9 +277,9 @@ abstract class ReconcilerFixture {
         expectCheckAndChange().replyTo().tell(outcome);
     }
 
-    Outcome assertEnded(ExitCode exitCode, String message) {
+    RunResult assertEnded(ExitCode exitCode, String message) {
         assertEquals(1, outcomes.size());
-        Outcome outcome = outcomes.get(0);
+        RunResult outcome = outcomes.get(0);
         assertEquals(exitCode, outcome.exitCode(), outcome.message());
         assertTrue(outcome.message().contains(message), outcome.message());
         return outcome;

@@ -51,7 +51,7 @@ class ReconcilerTest extends ReconcilerFixture {
         writer.expectTerminated(reconciler);
         write.replyTo().tell(DISK_FULL);
         pass(TIMEOUT);
-        Outcome outcome = assertEnded(ExitCode.DONE, WRITTEN.message());
+        RunResult outcome = assertEnded(ExitCode.DONE, WRITTEN.message());
         assertEquals(group, outcome.observation().orElseThrow().group());
         assertInstanceOf(WritePeersFile.class, outcome.decision().orElseThrow());
     }
@@ -217,7 +217,7 @@ class ReconcilerTest extends ReconcilerFixture {
         scanned(group, Depth.BRIEF);
         identified();
         scanned(group);
-        Outcome outcome = assertEnded(ExitCode.REFUSED, "move etcd's member directory");
+        RunResult outcome = assertEnded(ExitCode.REFUSED, "move etcd's member directory");
         assertInstanceOf(Refuse.class, outcome.decision().orElseThrow());
         changer.expectNoMessage(Duration.ZERO);
     }
@@ -228,7 +228,7 @@ class ReconcilerTest extends ReconcilerFixture {
         pass(TIMEOUT.minusMillis(1));
         assertEquals(List.of(), outcomes);
         pass(Duration.ofMillis(1));
-        Outcome outcome = assertEnded(ExitCode.TIMED_OUT, "a new cluster needs all instances");
+        RunResult outcome = assertEnded(ExitCode.TIMED_OUT, "a new cluster needs all instances");
         assertInstanceOf(Wait.class, outcome.decision().orElseThrow());
     }
 
@@ -261,7 +261,7 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void aPlanIsMadeAndNothingChanged() {
         start(Mode.PLAN, asJoiner());
-        Outcome outcome = assertEnded(ExitCode.DONE, "planned: add http://10.0.0.1:2380");
+        RunResult outcome = assertEnded(ExitCode.DONE, "planned: add http://10.0.0.1:2380");
         assertInstanceOf(ChangeMembership.class, outcome.decision().orElseThrow());
         changer.expectNoMessage(Duration.ZERO);
     }

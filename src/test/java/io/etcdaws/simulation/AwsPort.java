@@ -90,11 +90,11 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
     }
 
     @Override
-    public CompletionStage<Found> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
+    public CompletionStage<Instances> lookUp(Node node, Set<InstanceId> ids, Set<Address> addresses) {
         return call("ec2:DescribeInstances", () -> find(ids, addresses), true);
     }
 
-    private Found find(Set<InstanceId> ids, Set<Address> addresses) {
+    private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
         Map<InstanceId, Instance> byId = new HashMap<>();
         for (InstanceId id : new TreeSet<>(ids)) {
             byId.put(id, world.aws.machine(id).map(this::describe).orElseGet(() -> unknown(id)));
@@ -103,7 +103,7 @@ final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
         for (Address address : new TreeSet<>(addresses)) {
             world.aws.machineAt(address).map(this::describe).ifPresent(found -> byAddress.put(address, found));
         }
-        return new Found(byId, byAddress);
+        return new Instances(byId, byAddress);
     }
 
     /** EC2 may forget terminated instances. While it lags, it may also miss existing ones. */

@@ -52,7 +52,7 @@ record ChangeInvariants(Simulation world) {
     /** No change by the program leaves fewer healthy voters than a quorum. */
     final class QuorumIsKept extends Invariant {
         @Override
-        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+        void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
             if (world.disturbedSince(flight.blindSince())) {
                 return;
             }
@@ -74,7 +74,7 @@ record ChangeInvariants(Simulation world) {
                     && (voters > 2
                             || world.etcd
                                     .processesOf(voter.id())
-                                    .map(EtcdProcess::address)
+                                    .map(SimulatedEtcd::address)
                                     .noneMatch(update.peerUrl().host()::equals));
         }
     }
@@ -99,7 +99,7 @@ record ChangeInvariants(Simulation world) {
     /** A member that serves is never removed by another node, whatever AWS says of its instance. */
     final class ServingVoterStays extends Invariant {
         @Override
-        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+        void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             if (world.disturbedSince(flight.blindSince()) || flight.program().missedSince(flight.blindSince())) {
                 return;
             }
@@ -107,7 +107,7 @@ record ChangeInvariants(Simulation world) {
             // This includes a member that is only isolated from the node that removed it.
             boolean living = world.etcd
                     .processesOf(id)
-                    .filter(EtcdProcess::serves)
+                    .filter(SimulatedEtcd::serves)
                     // Unknown to EC2 and cut off from the leader, a member looks like a terminated one.
                     .filter(each -> !each.machine.namedLikeAnInstance || world.etcd.reaches(leader, id))
                     // An undetectable copy may serve at an address that no node probes.
@@ -123,7 +123,7 @@ record ChangeInvariants(Simulation world) {
     /** A voter is never removed by another node while its instance is expected and running. */
     final class ExpectedVoterStays extends Invariant {
         @Override
-        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+        void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             boolean expected = InstanceId.fromName(voter.name())
                     .flatMap(world.aws::machine)
                     .filter(machine -> machine != flight.machine())
@@ -173,7 +173,7 @@ record ChangeInvariants(Simulation world) {
     static final class NoJoinAsSecondMember extends Invariant {
         @Override
         void sent(InFlight flight) {
-            EtcdProcess own = flight.machine().etcd;
+            SimulatedEtcd own = flight.machine().etcd;
             boolean runs = own != null && !own.frozen && own.startedAt < flight.observedSince();
             if (runs
                     && flight.change() instanceof Add add
@@ -196,7 +196,7 @@ record ChangeInvariants(Simulation world) {
     final class NoJoinOfStrayCluster extends Invariant {
         @Override
         void sent(InFlight flight) {
-            Optional<EtcdProcess> asked = world.etcd.at(flight.via());
+            Optional<SimulatedEtcd> asked = world.etcd.at(flight.via());
             boolean stray = flight.change() instanceof Add
                     && asked.filter(process -> world.strays.contains(process.disk.cluster))
                             .isPresent();
@@ -222,12 +222,12 @@ record ChangeInvariants(Simulation world) {
         private final Map<MemberId, Long> addedAt = new HashMap<>();
 
         @Override
-        void committed(EtcdProcess leader, Entry entry) {
+        void committed(SimulatedEtcd leader, Entry entry) {
             entry.state().members().forEach(member -> addedAt.putIfAbsent(member.id(), world.time.now()));
         }
 
         @Override
-        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+        void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
             if (!(flight.change() instanceof Add)) {
                 return;
             }
@@ -288,7 +288,7 @@ record ChangeInvariants(Simulation world) {
         private static final int MOST_BEHIND = 1_000;
 
         @Override
-        void changed(EtcdProcess leader, Entry entry, InFlight flight) {
+        void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
             if (!(flight.change() instanceof Promote promote) || world.disturbedSince(flight.blindSince())) {
                 return;
             }
@@ -308,7 +308,7 @@ record ChangeInvariants(Simulation world) {
 
         @Override
         void round(Program program, Round round) {
-            EtcdProcess own = program.machine.etcd;
+            SimulatedEtcd own = program.machine.etcd;
             if (!(round.decision().orElse(null) instanceof ChangeMembership change)
                     || !OF_THE_LEADER.contains(change.reason().rule())
                     || own == null
@@ -354,14 +354,14 @@ record ChangeInvariants(Simulation world) {
         private long electedAt;
 
         @Override
-        void elected(EtcdProcess leader) {
+        void elected(SimulatedEtcd leader) {
             electedAt = world.time.now();
         }
 
         @Override
-        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+        void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             SimulatedInstance machine = flight.machine();
-            EtcdProcess own = machine.etcd;
+            SimulatedEtcd own = machine.etcd;
             boolean leaves = own != null
                     && own.serves()
                     // Otherwise the program may have seen its etcd before it had started or found a leader.
@@ -420,7 +420,7 @@ record ChangeInvariants(Simulation world) {
         }
 
         @Override
-        void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {
+        void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             for (SimulatedInstance host : world.outsiders) {
                 long silentSince = unanswered.getOrDefault(Map.entry(flight.program(), host), flight.sentAt());
                 long waited = flight.sentAt() - Math.min(host.goneSince, silentSince);

@@ -45,7 +45,7 @@ record DataInvariants(Simulation world) {
         }
 
         @Override
-        void elected(EtcdProcess leader) {
+        void elected(SimulatedEtcd leader) {
             Entry written = acknowledged;
             if (written == null
                     || !leader.disk.cluster.equals(written.state().cluster())
@@ -63,7 +63,7 @@ record DataInvariants(Simulation world) {
         }
 
         @Override
-        void ready(EtcdProcess process) {
+        void ready(SimulatedEtcd process) {
             first.putIfAbsent(process.self(), process.disk);
         }
 
@@ -78,7 +78,7 @@ record DataInvariants(Simulation world) {
 
     /** An etcd never starts with data that was copied from another node: two members with one id would vote. */
     final class ACopyNeverStarts extends Invariant {
-        private final Map<EtcdProcess, Long> readyAt = new HashMap<>();
+        private final Map<SimulatedEtcd, Long> readyAt = new HashMap<>();
         private final Set<DataDisk> started = new HashSet<>();
 
         @Override
@@ -91,7 +91,7 @@ record DataInvariants(Simulation world) {
         }
 
         @Override
-        void ready(EtcdProcess process) {
+        void ready(SimulatedEtcd process) {
             readyAt.put(process, world.time.now());
         }
 
@@ -128,7 +128,7 @@ record DataInvariants(Simulation world) {
         private boolean gaveUpQuorum;
 
         @Override
-        void committed(EtcdProcess leader, Entry entry) {
+        void committed(SimulatedEtcd leader, Entry entry) {
             if (world.isOfGroup(leader)) {
                 commits.add(world.time.now());
             }
@@ -157,7 +157,7 @@ record DataInvariants(Simulation world) {
         private final Set<ClusterId> served = new HashSet<>();
 
         @Override
-        void ready(EtcdProcess process) {
+        void ready(SimulatedEtcd process) {
             served.add(process.disk.cluster);
         }
 

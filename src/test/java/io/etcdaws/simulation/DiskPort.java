@@ -48,17 +48,17 @@ final class DiskPort implements PeersFile, LocalFiles {
     }
 
     @Override
-    public Found read() {
+    public Contents read() {
         return look();
     }
 
     @Override
-    public Found look() {
+    public Contents look() {
         program.countCall();
         SimulatedInstance machine = program.machine;
         boolean early = world.time.now() - machine.allowedAt < EARLY;
         Optional<InstanceId> hardware = world.plan.seed() % 2 == 0 ? Optional.of(machine.id) : Optional.empty();
-        return new Found(data(machine), content(), hardware, early, Optional.empty());
+        return new Contents(data(machine), content(), hardware, early, Optional.empty());
     }
 
     private DataDirectory data(SimulatedInstance machine) {

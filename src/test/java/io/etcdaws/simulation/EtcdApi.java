@@ -42,7 +42,7 @@ final class EtcdApi {
 
     /** Probes an address. The machine there must be running and reachable. */
     PeerState probe(Address to) {
-        EtcdProcess process = etcd.at(to).orElse(null);
+        SimulatedEtcd process = etcd.at(to).orElse(null);
         if (process == null) {
             return new PeerState.NotServing();
         }
@@ -70,12 +70,12 @@ final class EtcdApi {
                 Api.V3);
     }
 
-    CompletableFuture<MemberList> members(EtcdProcess process, boolean quorumRead) {
+    CompletableFuture<MemberList> members(SimulatedEtcd process, boolean quorumRead) {
         if (quorumRead && !process.voter()) {
             return refuse(Kind.LEARNER, "rpc not supported for learner");
         }
         boolean linearizable = quorumRead && etcd.version != Version.V3_4;
-        Optional<EtcdProcess> responder = linearizable ? etcd.liveLeader(process) : Optional.of(process);
+        Optional<SimulatedEtcd> responder = linearizable ? etcd.liveLeader(process) : Optional.of(process);
         return responder
                 .map(it -> CompletableFuture.completedFuture(new MemberList(
                         process.disk.cluster, Optional.of(process.self()), it.disk.members(), linearizable)))
@@ -90,7 +90,7 @@ final class EtcdApi {
      * @param flight the change, if the program sent it
      */
     CompletableFuture<List<Member>> change(
-            EtcdProcess process, MembershipChange change, Optional<InFlight> flight, long until) {
+            SimulatedEtcd process, MembershipChange change, Optional<InFlight> flight, long until) {
         if (!process.voter()) {
             return refuse(Kind.LEARNER, "rpc not supported for learner");
         }
@@ -116,7 +116,7 @@ final class EtcdApi {
         return new MemberId(hash * 0x9E3779B97F4A7C15L);
     }
 
-    CompletableFuture<Void> transferLeadership(EtcdProcess process, MemberId target) {
+    CompletableFuture<Void> transferLeadership(SimulatedEtcd process, MemberId target) {
         if (!process.leads()) {
             return refuse(Kind.NOT_NOW, "not leader");
         }
@@ -140,7 +140,7 @@ final class EtcdApi {
         return full || fullAt >= moment;
     }
 
-    CompletableFuture<LockAttempt> lock(EtcdProcess process, String holder, long until) {
+    CompletableFuture<LockAttempt> lock(SimulatedEtcd process, String holder, long until) {
         if (full) {
             return refuse(Kind.NO_SPACE, "mvcc: database space exceeded");
         }
@@ -162,14 +162,14 @@ final class EtcdApi {
                 : state.withLock(Optional.of(new ClusterState.Held(holder, handle, now + LOCK_LIFE)));
     }
 
-    CompletableFuture<Void> unlock(EtcdProcess process, Lock lock, long until) {
+    CompletableFuture<Void> unlock(SimulatedEtcd process, Lock lock, long until) {
         UnaryOperator<ClusterState> release = state ->
                 state.withLock(state.lock().filter(held -> !held.handle().equals(lock.handle())));
         return etcd.propose(process, Optional.empty(), release, until).thenRun(() -> {});
     }
 
     /** Writes a key; completes with the entry that holds it once that is committed. */
-    CompletableFuture<Entry> put(EtcdProcess process) {
+    CompletableFuture<Entry> put(SimulatedEtcd process) {
         return etcd.propose(process, Optional.empty(), UnaryOperator.identity(), etcd.time.now() + WRITE_TIMEOUT);
     }
 

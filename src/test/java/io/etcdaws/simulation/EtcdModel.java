@@ -39,21 +39,21 @@ final class EtcdModel {
     /** Receives the model's events. */
     interface Watcher {
         /** A leader has committed a proposed entry. */
-        default void committed(EtcdProcess leader, Entry entry, Optional<InFlight> flight) {}
+        default void committed(SimulatedEtcd leader, Entry entry, Optional<InFlight> flight) {}
 
         /** A member has won an election. */
-        default void elected(EtcdProcess leader) {}
+        default void elected(SimulatedEtcd leader) {}
 
         /** A member's client port answers from now on. */
-        default void ready(EtcdProcess process) {}
+        default void ready(SimulatedEtcd process) {}
 
         /** A process has exited by itself. */
-        default void exited(EtcdProcess process, int code, String why) {}
+        default void exited(SimulatedEtcd process, int code, String why) {}
     }
 
     /** A proposed change. Its future completes when the member that received it has applied the entry. */
     private record Proposal(
-            EtcdProcess via,
+            SimulatedEtcd via,
             Optional<InFlight> flight,
             UnaryOperator<ClusterState> change,
             long until,
@@ -72,7 +72,7 @@ final class EtcdModel {
     private final RandomGenerator random;
     private final Watcher watcher;
     final Version version;
-    private final TreeMap<Address, EtcdProcess> processes = new TreeMap<>();
+    private final TreeMap<Address, SimulatedEtcd> processes = new TreeMap<>();
     private final List<Proposal> waiting = new ArrayList<>();
     private final List<Uncommitted> uncommitted = new ArrayList<>();
     private final Map<ClusterId, Entry> roots = new HashMap<>();
@@ -89,20 +89,20 @@ final class EtcdModel {
 
     // Processes.
 
-    List<EtcdProcess> processes() {
+    List<SimulatedEtcd> processes() {
         return List.copyOf(processes.values());
     }
 
-    boolean anyProcess(Predicate<EtcdProcess> which) {
+    boolean anyProcess(Predicate<SimulatedEtcd> which) {
         return processes.values().stream().anyMatch(which);
     }
 
     /** The processes of a member. There are several if its disk was copied. */
-    Stream<EtcdProcess> processesOf(MemberId member) {
+    Stream<SimulatedEtcd> processesOf(MemberId member) {
         return processes.values().stream().filter(process -> process.self().equals(member));
     }
 
-    Optional<EtcdProcess> at(Address address) {
+    Optional<SimulatedEtcd> at(Address address) {
         return Optional.ofNullable(processes.get(address));
     }
 
@@ -114,31 +114,31 @@ final class EtcdModel {
 
     void start(SimulatedInstance machine, String name) {
         DataDisk disk = Objects.requireNonNull(machine.data, "an etcd without data");
-        EtcdProcess process = new EtcdProcess(machine, disk, name, time.now());
+        SimulatedEtcd process = new SimulatedEtcd(machine, disk, name, time.now());
         processes.put(process.address(), process);
         machine.etcd = process;
         wake();
     }
 
     /** Kills a process without notifying the watcher. */
-    void kill(EtcdProcess process) {
+    void kill(SimulatedEtcd process) {
         processes.remove(process.address(), process);
         process.machine.etcd = null;
         wake();
     }
 
-    private void exit(EtcdProcess process, int code, String why) {
+    private void exit(SimulatedEtcd process, int code, String why) {
         kill(process);
         watcher.exited(process, code, why);
     }
 
-    private boolean runs(EtcdProcess process) {
+    private boolean runs(SimulatedEtcd process) {
         return processes.get(process.address()) == process;
     }
 
     // Connectivity.
 
-    boolean reach(EtcdProcess one, EtcdProcess other) {
+    boolean reach(SimulatedEtcd one, SimulatedEtcd other) {
         return !one.frozen
                 && !other.frozen
                 && one.disk.cluster.equals(other.disk.cluster)
@@ -146,9 +146,9 @@ final class EtcdModel {
     }
 
     /** Peers alternate between two processes with the same id, because each takes over the other's raft streams. */
-    private Optional<EtcdProcess> reachable(EtcdProcess from, MemberId member) {
+    private Optional<SimulatedEtcd> reachable(SimulatedEtcd from, MemberId member) {
         boolean ascending = time.now() / 1000 % 2 == 0;
-        for (EtcdProcess process :
+        for (SimulatedEtcd process :
                 ascending ? processes.values() : processes.descendingMap().values()) {
             if (process.self().equals(member) && reach(from, process)) {
                 return Optional.of(process);
@@ -157,43 +157,43 @@ final class EtcdModel {
         return Optional.empty();
     }
 
-    boolean reaches(EtcdProcess from, MemberId member) {
+    boolean reaches(SimulatedEtcd from, MemberId member) {
         return reachable(from, member).isPresent();
     }
 
-    private Optional<EtcdProcess> knownLeader(EtcdProcess process) {
+    private Optional<SimulatedEtcd> knownLeader(SimulatedEtcd process) {
         return Optional.ofNullable(process.leader)
                 .flatMap(id -> reachable(process, id))
-                .filter(EtcdProcess::leads);
+                .filter(SimulatedEtcd::leads);
     }
 
     /** This member's leader, if it is reachable, still leads, and has quorum. */
-    Optional<EtcdProcess> liveLeader(EtcdProcess process) {
+    Optional<SimulatedEtcd> liveLeader(SimulatedEtcd process) {
         return knownLeader(process).filter(leader -> leader.disk.term >= process.disk.term && hasQuorum(leader));
     }
 
     /** Whether a quorum of the voters that a leader knows can follow it now. */
-    private boolean hasQuorum(EtcdProcess leader) {
-        Predicate<EtcdProcess> follows =
+    private boolean hasQuorum(SimulatedEtcd leader) {
+        Predicate<SimulatedEtcd> follows =
                 peer -> peer.disk.term <= leader.disk.term && peer.disk.lastIndex() >= matched(leader, peer);
         return leader.state()
                 .hasQuorumOf(
                         voter -> reachable(leader, voter.id()).filter(follows).isPresent());
     }
 
-    private static int matched(EtcdProcess leader, EtcdProcess peer) {
+    private static int matched(SimulatedEtcd leader, SimulatedEtcd peer) {
         return leader.matched.getOrDefault(peer.self(), 0);
     }
 
     /** Whether a member answers quorum reads. */
-    boolean healthy(EtcdProcess process) {
+    boolean healthy(SimulatedEtcd process) {
         return process.serves() && liveLeader(process).isPresent();
     }
 
     /** Whether the raft streams between two members have been up for so long that etcd counts them as connected. */
-    private boolean connectedLong(EtcdProcess self, MemberId member) {
+    private boolean connectedLong(SimulatedEtcd self, MemberId member) {
         long now = time.now();
-        for (EtcdProcess peer : processes.values()) {
+        for (SimulatedEtcd peer : processes.values()) {
             if (!peer.self().equals(member) || !peer.disk.cluster.equals(self.disk.cluster)) {
                 continue;
             }
@@ -209,12 +209,12 @@ final class EtcdModel {
         return false;
     }
 
-    int connectedVoters(EtcdProcess self) {
+    int connectedVoters(SimulatedEtcd self) {
         return self.state().countVoters(voter -> voter.id().equals(self.self()) || connectedLong(self, voter.id()));
     }
 
     /** Whether this member has noticed that a peer is down. */
-    boolean seenDown(EtcdProcess self, MemberId member) {
+    boolean seenDown(SimulatedEtcd self, MemberId member) {
         return processesOf(member).noneMatch(peer -> peer.disk.cluster.equals(self.disk.cluster));
     }
 
@@ -227,7 +227,7 @@ final class EtcdModel {
      * @return the entry, once that member has applied it
      */
     CompletableFuture<Entry> propose(
-            EtcdProcess via, Optional<InFlight> flight, UnaryOperator<ClusterState> change, long until) {
+            SimulatedEtcd via, Optional<InFlight> flight, UnaryOperator<ClusterState> change, long until) {
         Proposal proposal = new Proposal(via, flight, change, until, new CompletableFuture<>());
         if (!forward(proposal)) {
             waiting.add(proposal);
@@ -237,7 +237,7 @@ final class EtcdModel {
     }
 
     private boolean forward(Proposal proposal) {
-        Optional<EtcdProcess> found = knownLeader(proposal.via);
+        Optional<SimulatedEtcd> found = knownLeader(proposal.via);
         found.ifPresent(leader -> {
             uncommitted.add(new Uncommitted(append(leader, proposal.change), proposal));
             replicate(leader);
@@ -245,7 +245,7 @@ final class EtcdModel {
         return found.isPresent();
     }
 
-    private Entry append(EtcdProcess leader, UnaryOperator<ClusterState> change) {
+    private Entry append(SimulatedEtcd leader, UnaryOperator<ClusterState> change) {
         Entry last = Objects.requireNonNull(leader.disk.last, "a leader without a log");
         Entry entry = last.then(leader.disk.term, change);
         leader.disk.last = entry;
@@ -253,7 +253,7 @@ final class EtcdModel {
     }
 
     /** Sends missing entries to the followers, and commits the entries that a quorum has. */
-    private void replicate(EtcdProcess leader) {
+    private void replicate(SimulatedEtcd leader) {
         Entry last = Objects.requireNonNull(leader.disk.last, "a leader without a log");
         Entry committed = Objects.requireNonNull(leader.disk.committed, "a leader without a log");
         leader.matched.put(leader.self(), last.index());
@@ -262,7 +262,7 @@ final class EtcdModel {
             if (member.id().equals(leader.self())) {
                 continue;
             }
-            Optional<EtcdProcess> found = reachable(leader, member.id());
+            Optional<SimulatedEtcd> found = reachable(leader, member.id());
             if (found.isPresent() && !send(leader, found.get(), last, committed)) {
                 return;
             }
@@ -277,7 +277,7 @@ final class EtcdModel {
     }
 
     /** Sends the log to a follower. Returns false if the leader has to step down. */
-    private boolean send(EtcdProcess leader, EtcdProcess follower, Entry last, Entry committed) {
+    private boolean send(SimulatedEtcd leader, SimulatedEtcd follower, Entry last, Entry committed) {
         if (follower.disk.term > leader.disk.term) {
             leader.leader = null;
             leader.disk.term = follower.disk.term;
@@ -301,7 +301,7 @@ final class EtcdModel {
         return true;
     }
 
-    private void commit(EtcdProcess leader, Entry entry) {
+    private void commit(SimulatedEtcd leader, Entry entry) {
         leader.disk.committed = entry;
         for (Uncommitted one : List.copyOf(uncommitted)) {
             if (entry.holds(one.entry)) {
@@ -311,7 +311,7 @@ final class EtcdModel {
         completeApplied(leader);
         if (entry.state().find(leader.self()).isEmpty() && runs(leader)) {
             // It stops a second later, so that the others learn of it.
-            for (EtcdProcess follower : processes()) {
+            for (SimulatedEtcd follower : processes()) {
                 if (leader.self().equals(follower.leader) && reach(leader, follower)) {
                     follower.disk.committed = entry;
                     completeApplied(follower);
@@ -321,7 +321,7 @@ final class EtcdModel {
         }
     }
 
-    private void completeApplied(EtcdProcess process) {
+    private void completeApplied(SimulatedEtcd process) {
         Entry applied = process.disk.committed;
         for (Uncommitted one : List.copyOf(uncommitted)) {
             if (one.proposal.via == process && applied != null && applied.holds(one.entry)) {
@@ -350,7 +350,7 @@ final class EtcdModel {
         ticking = false;
         waiting.removeIf(one -> one.until < time.now() || !runs(one.via));
         uncommitted.removeIf(one -> !runs(one.proposal.via));
-        for (EtcdProcess process : processes()) {
+        for (SimulatedEtcd process : processes()) {
             if (runs(process) && !process.frozen) {
                 tick(process);
             }
@@ -361,7 +361,7 @@ final class EtcdModel {
         }
     }
 
-    private void tick(EtcdProcess process) {
+    private void tick(SimulatedEtcd process) {
         if (knownRemoved(process)) {
             exit(process, 0, "it was removed");
         } else if (process.leads()) {
@@ -371,12 +371,12 @@ final class EtcdModel {
         }
     }
 
-    private boolean knownRemoved(EtcdProcess process) {
+    private boolean knownRemoved(SimulatedEtcd process) {
         return anyProcess(peer ->
                 peer.disk.committed != null && peer.state().removed().contains(process.self()) && reach(process, peer));
     }
 
-    private void lead(EtcdProcess leader) {
+    private void lead(SimulatedEtcd leader) {
         if (hasQuorum(leader)) {
             leader.missingSince = -1;
         } else if (leader.missingSince < 0) {
@@ -392,8 +392,8 @@ final class EtcdModel {
         }
     }
 
-    private void follow(EtcdProcess process) {
-        Optional<EtcdProcess> leader = knownLeader(process).filter(it -> it.disk.term == process.disk.term);
+    private void follow(SimulatedEtcd process) {
+        Optional<SimulatedEtcd> leader = knownLeader(process).filter(it -> it.disk.term == process.disk.term);
         if (leader.isPresent() && hasQuorum(leader.get())) {
             process.missingSince = -1;
             publish(process, leader.get());
@@ -408,12 +408,12 @@ final class EtcdModel {
     }
 
     /** Requests votes. As with pre-vote, the term only increases if the candidate wins. */
-    private void campaign(EtcdProcess candidate) {
+    private void campaign(SimulatedEtcd candidate) {
         Entry last = candidate.disk.last;
         if (last == null || !candidate.voter()) {
             return;
         }
-        List<EtcdProcess> supporters = new ArrayList<>();
+        List<SimulatedEtcd> supporters = new ArrayList<>();
         for (Member voter : candidate.state().voters()) {
             reachable(candidate, voter.id())
                     .filter(peer -> peer.disk.last == null || peer.disk.last.mayFollow(last))
@@ -432,7 +432,7 @@ final class EtcdModel {
     }
 
     /** A member that has caught up publishes its name and client URL through the log, and then serves clients. */
-    private void publish(EtcdProcess process, EtcdProcess leader) {
+    private void publish(SimulatedEtcd process, SimulatedEtcd leader) {
         if (process.ready || process.own().isEmpty() || !Objects.equals(process.disk.last, leader.disk.last)) {
             return;
         }
@@ -451,7 +451,7 @@ final class EtcdModel {
         return waiting.isEmpty() && uncommitted.isEmpty() && !anyProcess(it -> !it.frozen && !isUpToDate(it));
     }
 
-    private boolean isUpToDate(EtcdProcess process) {
+    private boolean isUpToDate(SimulatedEtcd process) {
         Entry applied = process.disk.committed;
         return process.ready
                 && Objects.equals(process.disk.last, applied)
@@ -461,15 +461,15 @@ final class EtcdModel {
     }
 
     /** Transfers leadership to another voter. Returns whether it succeeded. */
-    boolean transfer(EtcdProcess leader, MemberId target) {
-        Optional<EtcdProcess> heir = reachable(leader, target)
+    boolean transfer(SimulatedEtcd leader, MemberId target) {
+        Optional<SimulatedEtcd> heir = reachable(leader, target)
                 .filter(it -> it.voter() && Objects.equals(it.disk.last, leader.disk.last) && leader.leads());
         if (heir.isEmpty() || !hasQuorum(leader)) {
             return false;
         }
-        EtcdProcess next = heir.get();
+        SimulatedEtcd next = heir.get();
         int term = leader.disk.term + 1;
-        for (EtcdProcess process : processes()) {
+        for (SimulatedEtcd process : processes()) {
             if (reach(next, process)) {
                 process.follow(target, term);
             }

@@ -128,11 +128,11 @@ final class EtcdPort implements EtcdClient {
     }
 
     /** Calls a member's client port, which hangs until the member has had quorum. */
-    private <T> CompletionStage<T> ask(Endpoint via, Function<EtcdProcess, CompletableFuture<T>> question) {
+    private <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         return askProcess(via, process -> process.ready ? question.apply(process) : new CompletableFuture<>());
     }
 
-    private <T> CompletionStage<T> askProcess(Endpoint via, Function<EtcdProcess, CompletableFuture<T>> question) {
+    private <T> CompletionStage<T> askProcess(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         if (!program.countCall()) {
             return answer;
@@ -151,11 +151,11 @@ final class EtcdPort implements EtcdClient {
     }
 
     private <T> void arrive(
-            Address to, Function<EtcdProcess, CompletableFuture<T>> question, CompletableFuture<T> answer) {
+            Address to, Function<SimulatedEtcd, CompletableFuture<T>> question, CompletableFuture<T> answer) {
         if (!reachable(to)) {
             return;
         }
-        EtcdProcess there = world.etcd.at(to).orElse(null);
+        SimulatedEtcd there = world.etcd.at(to).orElse(null);
         if (there == null) {
             world.time.after(1, () -> fail(answer, Kind.CONNECTION_REFUSED, "connection refused"));
         } else if (there.frozen) {

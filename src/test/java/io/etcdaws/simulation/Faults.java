@@ -106,7 +106,7 @@ final class Faults {
             }
             case OPERATOR_REMOVES ->
                 Optional.ofNullable(machine.etcd)
-                        .flatMap(EtcdProcess::own)
+                        .flatMap(SimulatedEtcd::own)
                         .ifPresent(member -> byOperator(new MembershipChange.Remove(member)));
             case OPERATOR_ADDS ->
                 byOperator(new MembershipChange.Add(
@@ -148,7 +148,7 @@ final class Faults {
     }
 
     private void freeze(SimulatedInstance machine, long millis) {
-        EtcdProcess process = machine.etcd;
+        SimulatedEtcd process = machine.etcd;
         if (process == null) {
             return;
         }
@@ -276,13 +276,13 @@ final class Faults {
         world.leader().ifPresent(leader -> change(leader, change));
     }
 
-    private CompletionStage<List<Member>> change(EtcdProcess leader, MembershipChange change) {
+    private CompletionStage<List<Member>> change(SimulatedEtcd leader, MembershipChange change) {
         world.disturbed();
         return world.api.change(leader, change, Optional.empty(), world.time.now() + 5_000);
     }
 
     /** Adds a voter on a machine outside AWS. */
-    private void addHost(Step step, EtcdProcess leader) {
+    private void addHost(Step step, SimulatedEtcd leader) {
         int number = world.outsiders.size() + 1;
         SimulatedInstance host =
                 new SimulatedInstance(0xee00 + number, Address.parse("192.168.0." + number), "elsewhere");

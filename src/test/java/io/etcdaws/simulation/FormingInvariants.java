@@ -73,7 +73,7 @@ record FormingInvariants(Simulation world) {
         }
 
         @Override
-        void ready(EtcdProcess process) {
+        void ready(SimulatedEtcd process) {
             ClusterId id = process.disk.cluster;
             // A cluster on an instance outside the group does not belong to the group.
             if (!world.isOfGroup(process) || !formed.add(id) || formed.size() == 1 || unseen.contains(id)) {
@@ -137,7 +137,7 @@ record FormingInvariants(Simulation world) {
         private long writtenAt = VirtualTime.NEVER;
 
         @Override
-        void ready(EtcdProcess process) {
+        void ready(SimulatedEtcd process) {
             formed = true;
         }
 
@@ -167,7 +167,7 @@ record FormingInvariants(Simulation world) {
         private long changedAt = VirtualTime.NEVER;
 
         @Override
-        void committed(EtcdProcess leader, Entry entry) {
+        void committed(SimulatedEtcd leader, Entry entry) {
             Entry before = entry.before();
             if (before != null && !urls(before).equals(urls(entry))) {
                 changedAt = world.time.now();
@@ -214,7 +214,7 @@ record FormingInvariants(Simulation world) {
                             || list.filter(ids -> !ids.equals(ids(process))).isPresent());
         }
 
-        private static Set<MemberId> ids(EtcdProcess process) {
+        private static Set<MemberId> ids(SimulatedEtcd process) {
             return process.disk.members().stream().map(Member::id).collect(Collectors.toSet());
         }
     }
@@ -250,7 +250,7 @@ record FormingInvariants(Simulation world) {
         }
 
         @Override
-        void elected(EtcdProcess leader) {
+        void elected(SimulatedEtcd leader) {
             if (restored.isEmpty() || !world.isOfGroup(leader)) {
                 return;
             }

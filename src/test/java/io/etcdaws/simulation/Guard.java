@@ -25,7 +25,7 @@ public enum Guard {
     GROUP_IS_COMPLETE("membership.Forming", "waitForCompleteGroup", Permits.EMPTY),
     ADDRESSES_ARE_UNIQUE("membership.Forming", "waitForAddresses", Permits.EMPTY),
     GROUP_IS_STABLE("membership.Forming", "waitForStableGroup", Permits.EMPTY),
-    ONLY_DARK_MEMBER_IS_REMOVED("membership.Removal", "dark", Permits.TRUE),
+    ONLY_DARK_MEMBER_IS_REMOVED("membership.Removal", "isDark", Permits.TRUE),
     ISOLATED_MEMBER_STAYS("membership.Removal", "mayBeCutOff", Permits.FALSE),
     MEMBER_OF_LIVE_INSTANCE_STAYS("membership.Removal", "timeToProve", Permits.AT_ONCE),
     QUORUM_AFTER_REMOVAL("membership.Removal", "guardQuorum", Permits.EMPTY),

@@ -13,21 +13,21 @@ abstract class Invariant {
     static final long MAX_AGE = 4_500;
 
     /** A leader has committed an entry. */
-    void committed(EtcdProcess leader, Entry entry) {}
+    void committed(SimulatedEtcd leader, Entry entry) {}
 
     /** The writing client has received the acknowledgement for this entry. */
     void acknowledged(Entry entry) {}
 
     /** A membership change that the program sent was committed. */
-    void changed(EtcdProcess leader, Entry entry, InFlight flight) {}
+    void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {}
 
     /** That change has removed a voter. */
-    void removedVoter(EtcdProcess leader, Entry entry, InFlight flight, Member voter) {}
+    void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {}
 
-    void elected(EtcdProcess leader) {}
+    void elected(SimulatedEtcd leader) {}
 
     /** A member has begun to answer its clients. */
-    void ready(EtcdProcess process) {}
+    void ready(SimulatedEtcd process) {}
 
     /** A copy of the program has sent a change of the membership. */
     void sent(InFlight flight) {}

@@ -88,7 +88,7 @@ final class Launcher {
     }
 
     private Judgement judgeExisting(SimulatedInstance machine, PeersFileText file, PeerUrl own) {
-        Optional<EtcdProcess> responder = responder(machine, file);
+        Optional<SimulatedEtcd> responder = responder(machine, file);
         if (responder.isEmpty()) {
             return Judgement.refused("cannot fetch cluster info from peer urls");
         }
@@ -106,7 +106,7 @@ final class Launcher {
     }
 
     /** The first of the peers whose peer port answers; it does as soon as its etcd runs. */
-    private Optional<EtcdProcess> responder(SimulatedInstance machine, PeersFileText file) {
+    private Optional<SimulatedEtcd> responder(SimulatedInstance machine, PeersFileText file) {
         return file.all().stream()
                 .map(PeerUrl::host)
                 .map(dns)

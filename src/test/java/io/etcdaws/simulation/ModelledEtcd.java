@@ -31,7 +31,7 @@ final class ModelledEtcd extends CalibratedEtcd implements EtcdModel.Watcher {
         return machines.computeIfAbsent(node, number -> new SimulatedInstance(number, address(number), "a"));
     }
 
-    private EtcdProcess running(int node) {
+    private SimulatedEtcd running(int node) {
         return Objects.requireNonNull(machine(node).etcd);
     }
 
@@ -52,7 +52,7 @@ final class ModelledEtcd extends CalibratedEtcd implements EtcdModel.Watcher {
             return "ends";
         }
         pass(PATIENCE);
-        EtcdProcess process = machine.etcd;
+        SimulatedEtcd process = machine.etcd;
         return process == null ? "ends" : process.ready ? "serves" : "forms";
     }
 

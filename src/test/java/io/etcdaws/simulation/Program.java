@@ -18,7 +18,7 @@ import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.ReconcileSettings;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
@@ -102,13 +102,13 @@ final class Program {
         this.startedAt = world.time.now();
         this.random = new SplittableRandom(world.random.nextLong());
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         this.actor = world.actors.start(reconciler(outcome), process);
-        CompletionStage<Outcome> end = outcome;
+        CompletionStage<RunResult> end = outcome;
         end.whenComplete(this::ended);
     }
 
-    private Behavior<Reconciler.Command> reconciler(CompletableFuture<Outcome> outcome) {
+    private Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> outcome) {
         return Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
     }
 
@@ -285,13 +285,13 @@ final class Program {
         return newly;
     }
 
-    private void ended(@Nullable Outcome outcome, @Nullable Throwable failure) {
+    private void ended(@Nullable RunResult outcome, @Nullable Throwable failure) {
         if (!alive) {
             return;
         }
         if (mode == Mode.PLAN) {
             die();
-            observed.accept(Optional.ofNullable(outcome).flatMap(Outcome::observation));
+            observed.accept(Optional.ofNullable(outcome).flatMap(RunResult::observation));
             return;
         }
         if (outcome == null || outcome.exitCode() == ExitCode.BUG) {

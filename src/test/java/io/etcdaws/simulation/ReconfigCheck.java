@@ -22,11 +22,11 @@ final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdExcep
     private static final String TOO_FEW_STARTED = "re-configuration failed due to not enough started members";
 
     private final EtcdModel etcd;
-    private final EtcdProcess self;
+    private final SimulatedEtcd self;
     private final ClusterState state;
     private final List<Member> voters;
 
-    ReconfigCheck(EtcdModel etcd, EtcdProcess self) {
+    ReconfigCheck(EtcdModel etcd, SimulatedEtcd self) {
         this.etcd = etcd;
         this.self = self;
         this.state = self.state();

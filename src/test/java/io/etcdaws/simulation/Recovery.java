@@ -293,7 +293,7 @@ final class Recovery {
     }
 
     private boolean hasMember(Instance instance) {
-        EtcdProcess process = world.aws.machine(instance.id()).orElseThrow().etcd;
+        SimulatedEtcd process = world.aws.machine(instance.id()).orElseThrow().etcd;
         return process != null && members().anyMatch(member -> member.id().equals(process.self()));
     }
 }

@@ -37,7 +37,7 @@ final class SimulatedInstance {
     Optional<Notice> notice = Optional.empty();
 
     @Nullable
-    EtcdProcess etcd;
+    SimulatedEtcd etcd;
 
     @Nullable
     DataDisk data;

@@ -11,7 +11,7 @@ import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.Outcome;
+import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Launcher.PeersFileText;
@@ -196,7 +196,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** Whether a process runs in the group, and not by an operator's mistake. */
-    boolean isOfGroup(EtcdProcess process) {
+    boolean isOfGroup(SimulatedEtcd process) {
         return process.machine.inGroup && !strays.contains(process.disk.cluster);
     }
 
@@ -219,7 +219,7 @@ final class Simulation implements EtcdModel.Watcher {
         return disturbedAt >= moment;
     }
 
-    void whenThawed(EtcdProcess process, Runnable arrival) {
+    void whenThawed(SimulatedEtcd process, Runnable arrival) {
         // A frozen process may read a buffered request when it resumes, even if the client has given up.
         if (random.nextBoolean()) {
             thawed.add(() -> {
@@ -230,7 +230,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
-    void thaw(EtcdProcess process) {
+    void thaw(SimulatedEtcd process) {
         process.frozen = false;
         disturbed();
         List<Runnable> arrivals = List.copyOf(thawed);
@@ -326,7 +326,7 @@ final class Simulation implements EtcdModel.Watcher {
         });
     }
 
-    void ended(Program program, Outcome outcome) {
+    void ended(Program program, RunResult outcome) {
         note(program.machine.id.value(), "the program ends: " + outcome.message());
         stop(program);
         if (program.isPeriodic()) {
@@ -452,7 +452,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     @Override
-    public void committed(EtcdProcess leader, Entry entry, Optional<InFlight> flight) {
+    public void committed(SimulatedEtcd leader, Entry entry, Optional<InFlight> flight) {
         each(invariant -> invariant.committed(leader, entry));
         Entry before = entry.before();
         if (before == null || before.state().members().equals(entry.state().members())) {
@@ -468,19 +468,19 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     @Override
-    public void elected(EtcdProcess leader) {
+    public void elected(SimulatedEtcd leader) {
         note(leader.machine.id.value(), "its etcd leads in term " + leader.disk.term);
         each(invariant -> invariant.elected(leader));
     }
 
     @Override
-    public void ready(EtcdProcess process) {
+    public void ready(SimulatedEtcd process) {
         note(process.machine.id.value(), "its etcd serves");
         each(invariant -> invariant.ready(process));
     }
 
     @Override
-    public void exited(EtcdProcess process, int code, String why) {
+    public void exited(SimulatedEtcd process, int code, String why) {
         note(process.machine.id.value(), "its etcd ends with " + code + ": " + why);
         panicked |= code == 2;
         startEtcdLater(process.machine);
@@ -493,11 +493,11 @@ final class Simulation implements EtcdModel.Watcher {
 
     private void write() {
         each(Invariant::tick);
-        List<EtcdProcess> serving = etcd.processes().stream()
+        List<SimulatedEtcd> serving = etcd.processes().stream()
                 .filter(process -> process.serves() && !strays.contains(process.disk.cluster))
                 .toList();
         if (!serving.isEmpty()) {
-            EtcdProcess via = serving.get(random.nextInt(serving.size()));
+            SimulatedEtcd via = serving.get(random.nextInt(serving.size()));
             CompletionStage<Entry> written = api.put(via);
             written.thenAccept(entry -> each(invariant -> invariant.acknowledged(entry)));
         }
@@ -521,7 +521,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     /** A leader that serves with quorum, if there is one. */
-    Optional<EtcdProcess> leader() {
+    Optional<SimulatedEtcd> leader() {
         return etcd.processes().stream()
                 .filter(process -> process.leads() && etcd.healthy(process))
                 .findFirst();
@@ -529,7 +529,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** The reason why the group has not converged; empty if it has. */
     String notConverged() {
-        Optional<EtcdProcess> leader = leader();
+        Optional<SimulatedEtcd> leader = leader();
         if (leader.isEmpty()) {
             return "no cluster serves with quorum";
         }
@@ -548,7 +548,7 @@ final class Simulation implements EtcdModel.Watcher {
         }
         for (Instance instance : expected) {
             SimulatedInstance machine = aws.machine(instance.id()).orElseThrow();
-            EtcdProcess process = machine.etcd;
+            SimulatedEtcd process = machine.etcd;
             if (process == null || !leader.get().disk.lists(process.self())) {
                 return machine + " has no member";
             }

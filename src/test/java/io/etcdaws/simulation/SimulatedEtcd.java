@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A running etcd. */
-final class EtcdProcess {
+final class SimulatedEtcd {
     final SimulatedInstance machine;
     final DataDisk disk;
     final String name;
@@ -32,7 +32,7 @@ final class EtcdProcess {
     /** The log index of each follower, while this member leads. */
     final Map<MemberId, Integer> matched = new HashMap<>();
 
-    EtcdProcess(SimulatedInstance machine, DataDisk disk, String name, long startedAt) {
+    SimulatedEtcd(SimulatedInstance machine, DataDisk disk, String name, long startedAt) {
         this.machine = machine;
         this.disk = disk;
         this.name = name;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param ids the clusters with quorum; if there is none, those whose members answer
  * @param view the cluster, if there is one and it has a member list
  */
-record Found(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {
+record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {
     static final String WAY_OUT_OF_SEVERAL =
             "find out which cluster has the data that you need, and stop etcd on the members of the others";
 
@@ -26,7 +26,7 @@ record Found(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {
         SEVERAL_WITHOUT_QUORUM
     }
 
-    Found {
+    FoundClusters {
         ids = ids.stream().sorted(Comparator.comparing(ClusterId::toString)).toList();
     }
 
