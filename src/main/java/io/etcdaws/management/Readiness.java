@@ -133,7 +133,7 @@ public final class Readiness implements RoundListener {
                 .map(Notice::detail);
         Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
-                .filter(reason -> reason.rule() == Rule.LEAVE_CLUSTER)
+                .filter(reason -> reason.rule().isLeaving())
                 .map(reason -> reason.why());
         return lifecycle.or(() -> notice).or(() -> decided).map(why -> "this node is leaving: " + why);
     }

@@ -63,7 +63,7 @@ public final class Decider {
                 .filter(state -> state.waitsAt(Transition.LAUNCHING))
                 .map(state -> new CompleteLifecycle(
                         Transition.LAUNCHING,
-                        Rule.COMPLETE_LAUNCH.because(
+                        Rule.ENTER_WARM_POOL.because(
                                 "this instance goes to the warm pool; it joins the cluster when it leaves the pool",
                                 "lifecycle state: " + state)));
     }

@@ -96,7 +96,7 @@ public final class Leaving {
                 .notice()
                 .filter(notice -> isSpare(Optional.empty(), view, observation))
                 .map(notice -> Wait.forOthers(
-                        "EC2 to terminate this instance", Rule.LEAVE_CLUSTER.because(SPARE, notice.evidence())));
+                        "EC2 to terminate this instance", ruleFor(notice).because(SPARE, notice.evidence())));
     }
 
     private static Optional<Leaving> ifNoticed(Observation observation, Policy policy) {
@@ -245,7 +245,7 @@ public final class Leaving {
         return new ChangeMembership(
                 new Remove(own),
                 view,
-                Rule.LEAVE_CLUSTER.because(why, notice.evidence(), Removal.quorumWithout(own, view)));
+                ruleFor(notice).because(why, notice.evidence(), Removal.quorumWithout(own, view)));
     }
 
     private Decision allowTermination(String why) {
@@ -279,7 +279,11 @@ public final class Leaving {
                 || (oldAnswer && waited.compareTo(policy.confirmAfter()) < 0);
     }
 
+    private static Rule ruleFor(Notice notice) {
+        return notice.isCertain() ? Rule.LEAVE_CLUSTER : Rule.LEAVE_IF_AT_RISK;
+    }
+
     private Reason reason(String why) {
-        return Rule.LEAVE_CLUSTER.because(why, notice.evidence());
+        return ruleFor(notice).because(why, notice.evidence());
     }
 }

@@ -11,8 +11,10 @@ public enum Rule {
     FOLLOW_MEMBERS,
     /** A snapshot is restored on one node. All others give up their data. */
     RESTORE_SNAPSHOT,
-    /** A node that is being terminated, or may be, leaves the cluster safely. */
+    /** A node that is being terminated leaves the cluster safely. */
     LEAVE_CLUSTER,
+    /** Data without its write-ahead log never starts. */
+    REFUSE_DATA_WITHOUT_LOG,
     /** Data that was copied from another instance never starts. */
     REFUSE_COPIED_DATA,
     /** Data that the cluster no longer needs is renamed, and the node joins as a new member. */
@@ -21,6 +23,10 @@ public enum Rule {
     SEVERAL_CLUSTERS,
     /** AWS no longer lists several instances at once. Wait until EC2 confirms it. */
     CONFIRM_GROUP_LOSS,
+    /** Complete the launch hook of an instance that goes to the warm pool. */
+    ENTER_WARM_POOL,
+    /** A node that EC2 may terminate soon leaves as soon as the cluster can spare it. */
+    LEAVE_IF_AT_RISK,
     /** etcd starts with the data on this node. */
     START_WITH_OWN_DATA,
     /** The node is already a member, so etcd continues with its data. */
@@ -55,6 +61,11 @@ public enum Rule {
     DEFRAGMENT;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+    /** Whether this rule takes this node out of the cluster. */
+    public boolean isLeaving() {
+        return this == LEAVE_CLUSTER || this == LEAVE_IF_AT_RISK;
+    }
 
     Reason because(String why, String... evidence) {
         return because(why, List.of(evidence));

@@ -215,7 +215,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
     @Override
     public Behavior<Command> on(ChangeMembership change) {
         rounds.setActivity("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
-        if (change.reason().rule() == Rule.LEAVE_CLUSTER) {
+        if (change.reason().rule().isLeaving()) {
             return apply(change);
         }
         var replyTo = rounds.replyToAction(PeersFileWriter.Result.class, result -> switch (result.status()) {

@@ -40,6 +40,8 @@ final class Invariants {
     private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
     private static final Set<Rule> PERIODIC_ONLY = Set.of(
             Rule.LEAVE_CLUSTER,
+            Rule.ENTER_WARM_POOL,
+            Rule.LEAVE_IF_AT_RISK,
             Rule.CONFIRM_GROUP_LOSS,
             Rule.TAG_GROUP,
             Rule.COMPLETE_LAUNCH,
@@ -108,7 +110,7 @@ final class Invariants {
             made(Promote.class).ifPresent(promote -> checkPromotion(promote.member(), cluster));
             made(Update.class).ifPresent(update -> checkUpdate(update, cluster));
         }
-        if (due(MembershipChange.class).isPresent() && rule != Rule.LEAVE_CLUSTER) {
+        if (due(MembershipChange.class).isPresent() && !leaves()) {
             require("a cluster that has converged is left alone", !world.hasConverged());
         }
         if (decision instanceof Converged) {
@@ -121,7 +123,7 @@ final class Invariants {
     private void checkRemoval(Member member, ClusterId cluster) {
         List<Member> left = world.members(other -> other.voter() && !other.equals(member));
         require("a removal leaves a healthy quorum", 2 * world.countHealthy(left, cluster) > left.size());
-        if (rule == Rule.LEAVE_CLUSTER) {
+        if (leaves()) {
             List<Member> others = world.members(it -> it.voter() && !world.isSelf(it) && world.isExpected(it));
             boolean spare = world.countHealthy(others, cluster) >= seen.group().desiredCapacity();
             require("a leaving node removes only itself", world.isSelf(member));
@@ -199,7 +201,7 @@ final class Invariants {
     private void checkTurns() {
         Continuity known = seen.continuity();
         boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
-        if (!periodic || !known.settled() || !serves || rule == Rule.LEAVE_CLUSTER) {
+        if (!periodic || !known.settled() || !serves || leaves()) {
             return;
         }
         if (decision instanceof WriteTag) {
@@ -213,8 +215,12 @@ final class Invariants {
         }
     }
 
+    private boolean leaves() {
+        return rule == Rule.LEAVE_CLUSTER || rule == Rule.LEAVE_IF_AT_RISK;
+    }
+
     private void checkLeaving() {
-        if (rule == Rule.LEAVE_CLUSTER) {
+        if (leaves()) {
             require("only a node with a notice leaves", periodic && notice.isPresent());
             boolean changesNothing = decision instanceof CompleteLifecycle || decision instanceof Wait;
             require("a group that is scaled to zero keeps its members", !isScaledToZero() || changesNothing);
@@ -352,7 +358,7 @@ final class Invariants {
 
     private boolean decidesLikeOneShot() {
         // Only periodic mode completes the launch of a warm pool instance.
-        if (decision instanceof CompleteLifecycle && rule == Rule.COMPLETE_LAUNCH) {
+        if (decision instanceof CompleteLifecycle && rule == Rule.ENTER_WARM_POOL) {
             return !isExpected();
         }
         Decision once = Decider.decide(seen, Scene.policy(policy.role(), policy.joinAs(), policy.givenUp(), false));

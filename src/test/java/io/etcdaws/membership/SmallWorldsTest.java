@@ -30,11 +30,13 @@ class SmallWorldsTest {
             confirm-group-loss: wait for time
             continue-as-member: write new
             correct-peer-url: change membership, leave to other
+            enter-warm-pool: complete launching
             follow-members: wait for others, write proxy
             form-new-cluster: refuse, wait for others, wait for time, wait until safe, write tag, write new
             identify-node: wait for others
             join-cluster: change membership, refuse, wait for others, wait until safe
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
+            leave-if-at-risk: change membership, transfer leadership, wait for others
             no-change-needed: converged
             promote-learner: change membership, leave to other
             remove-dead-member: change membership, leave to other, wait for others, wait for time

@@ -269,7 +269,7 @@ record ChangeInvariants(Simulation world) {
             if (relevant
                     && decision != null
                     && acts(decision)
-                    && decision.reason().rule() != Rule.LEAVE_CLUSTER) {
+                    && !decision.reason().rule().isLeaving()) {
                 throw violated(program + " acted on an answer that lacks " + lost + ": " + decision.reason());
             }
         }
