@@ -43,6 +43,19 @@ public final class Samples {
     public static final String PEERS_FILE =
             "ETCD_NAME=i-0000000a\nETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380\"\n";
 
+    public static final Continuity FIRST_ROUND = new Continuity(
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Instant.MAX,
+            Map.of(),
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            false,
+            false);
+
     private Samples() {}
 
     public static Policy policy(Role role, boolean periodic) {
@@ -135,8 +148,7 @@ public final class Samples {
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
-        return new Observation(
-                at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), Continuity.none());
+        return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), FIRST_ROUND);
     }
 
     /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */

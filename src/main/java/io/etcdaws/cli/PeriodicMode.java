@@ -2,8 +2,8 @@ package io.etcdaws.cli;
 
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.Reconciler;
+import io.etcdaws.reconcile.RunResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -13,8 +13,8 @@ import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.InitialCluster;
 import java.util.stream.Stream;
 

@@ -12,7 +12,6 @@ import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.PeerState.Silent;
-import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.SeenCluster;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Round;

@@ -301,9 +301,7 @@ public final class Conditions {
         group.clusterTag()
                 .filter(tag -> !tag.names(view.id()))
                 .ifPresent(tag -> add(
-                        Kind.TAG_DIFFERS,
-                        Describe.tagDiffers(tag, view.id()),
-                        Describe.toChangeTag(tag, view.id())));
+                        Kind.TAG_DIFFERS, Describe.tagDiffers(tag, view.id()), Describe.toChangeTag(tag, view.id())));
     }
 
     private void checkTagRefused() {

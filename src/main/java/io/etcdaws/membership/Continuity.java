@@ -40,26 +40,8 @@ public record Continuity(
      */
     public record Overdue(MembershipChange change, Instant since) {}
 
-    private static final Continuity NONE = new Continuity(
-            false,
-            Optional.empty(),
-            Optional.empty(),
-            Instant.MAX,
-            Map.of(),
-            Map.of(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            false,
-            false);
-
     public Continuity {
         lost = Map.copyOf(lost);
         learnersIdleSince = Map.copyOf(learnersIdleSince);
-    }
-
-    /** For a first round. */
-    public static Continuity none() {
-        return NONE;
     }
 }

@@ -12,13 +12,7 @@ import io.etcdaws.membership.Policy.Role;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decides what this node does next. The same observation and policy always give the same decision.
- *
- * <p>{@link Rule} lists the rules in the order in which they are evaluated. The larger ones have their own classes:
- * {@link Restoring}, {@link Leaving}, {@link Restart}, {@link OldData}, {@link GroupLoss}, {@link Joining}, {@link Forming}, {@link
- * Removal} and {@link PeriodicRules}.
- */
+/** Decides what this node does next, by the first {@link Rule} that applies. The same observation and policy always give the same decision. */
 public final class Decider {
     private final Observation observation;
     private final Policy policy;

@@ -2,8 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Decision.WritePeersFile;
+import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Rejected;
 import io.etcdaws.membership.PeerState.Silent;
@@ -13,23 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Forms a new cluster (rule {@code form-new-cluster}). Requires all of the following:
- *
- * <ol>
- *   <li>The group has no tag and this process has seen no cluster, unless the operator gave it up.
- *   <li>No other cluster is forming. If one is and lists this node, the node adopts its list, unless an instance does
- *   not answer: that one may have had a quorum with a vote of this node.
- *   <li>Every instance that may have data refuses connections, and none is leaving. Silence proves nothing.
- *   <li>The group has its desired capacity, and every instance has its own address. After {@link #WITHOUT_THE_MISSING},
- *   more than half of the instances are enough.
- *   <li>Nothing has changed for the stable margin. A machine that boots refuses connections until its etcd has started.
- *   <li>If the operator gave a cluster up, the group's tag names the new one first.
- * </ol>
- *
- * <p>All nodes that see the same group write the same list and token.
- */
-final class Forming {
+/** Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and token. */
+record Forming(Observation observation, Policy policy) {
     private static final Rule RULE = Rule.FORM_NEW_CLUSTER;
 
     /** A zone may have no capacity for hours. Only one part of a group can be more than half of it. */
@@ -37,14 +22,6 @@ final class Forming {
 
     static final String WAY_OUT_OF_FORMING =
             "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again";
-
-    private final Observation observation;
-    private final Policy policy;
-
-    private Forming(Observation observation, Policy policy) {
-        this.observation = observation;
-        this.policy = policy;
-    }
 
     static Decision decide(Observation observation, Policy policy) {
         Forming forming = new Forming(observation, policy);
@@ -81,6 +58,7 @@ final class Forming {
         List<Member> members = forming.get(0).members();
         boolean listed = members.stream().anyMatch(member -> Self.isAwaited(member, observation));
         if (listed && !observation.group().isQuiet(observation.peers())) {
+            // An instance that does not answer may have had a quorum with a vote of this node.
             return Optional.empty();
         }
         if (!listed && canForm(members, observation)) {
@@ -281,6 +259,7 @@ final class Forming {
                 RULE.because(why, expected.stream().map(Describe::instance).toList())));
     }
 
+    /** A machine that boots refuses connections until its etcd has started. */
     private Optional<Decision> waitForStableGroup() {
         boolean stable =
                 observation.groupStableFor().compareTo(policy.stableMargin()) >= 0 && observation.groupScans() >= 2;

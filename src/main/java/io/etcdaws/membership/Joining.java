@@ -18,29 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Joins a cluster with quorum (rule {@code join-cluster}). In this order:
- *
- * <ol>
- *   <li>Refuses if this node has data whose member id cannot be read.
- *   <li>Waits if the group does not expect this instance, another etcd runs here, or the group has members of another
- *   cluster.
- *   <li>Removes dead members, one per round, because etcd accepts no new member while a voter is down.
- *   <li>Waits while another new member has not started, because etcd compares the member list at its first start.
- *   <li>Adds this node. In periodic mode it joins as a learner and is promoted later.
- * </ol>
- */
-final class Joining {
-    private final ClusterView view;
-    private final Observation observation;
-    private final Policy policy;
-
-    private Joining(ClusterView view, Observation observation, Policy policy) {
-        this.view = view;
-        this.observation = observation;
-        this.policy = policy;
-    }
-
+/** Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md). */
+record Joining(ClusterView view, Observation observation, Policy policy) {
     static Decision decide(ClusterView view, Observation observation, Policy policy) {
         Joining joining = new Joining(view, observation, policy);
         return joining.checkAdmission()
@@ -130,6 +109,7 @@ final class Joining {
         return Optional.of(onlyTime ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
     }
 
+    /** etcd compares the member list at its first start, so only one node can join at a time. */
     private Optional<Decision> waitForOtherJoins() {
         Optional<Member> atOwnAddress = view.members().stream()
                 .filter(member -> Self.isHere(member, observation))

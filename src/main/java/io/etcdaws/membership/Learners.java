@@ -6,19 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds learners to promote or remove. */
-final class Learners {
+record Learners(ClusterView view, Observation observation, Duration timeout) {
     /** How much longer the timeout is while etcd receives its first snapshot, during which it reports no progress. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
-
-    private final ClusterView view;
-    private final Observation observation;
-    private final Duration timeout;
-
-    Learners(ClusterView view, Observation observation, Duration timeout) {
-        this.view = view;
-        this.observation = observation;
-        this.timeout = timeout;
-    }
 
     /** The up-to-date learners on expected instances. */
     List<Member> ready() {

@@ -14,25 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Leaves the cluster before this instance terminates (rule {@code leave-cluster}), based only on this instance's own
- * metadata.
- *
- * <p>A terminating node never joins or forms a cluster. In this order:
- *
- * <ol>
- *   <li>If the group's desired capacity is 0, the members stay as they are and the instance terminates.
- *   <li>If no cluster has quorum and this node has data, etcd starts and the termination is delayed, because the data
- *   may be needed.
- *   <li>If this node is not a member, the instance terminates.
- *   <li>A healthy voter keeps its vote until its replacement has one, for at most {@code replace-timeout}.
- *   <li>The member leaves if the others keep their quorum.
- *   <li>Otherwise it transfers the leadership, and the termination is delayed.
- * </ol>
- *
- * <p>If EC2 may terminate the instance soon, the node transfers the leadership once, and leaves as soon as the group
- * has enough voters without it.
- */
+/** Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/rules.md). Only this instance's own metadata counts. */
 public final class Leaving {
     private static final String WAY_OUT =
             "start more members, or let new ones join. To shut down the whole cluster, set the group's desired"

@@ -7,29 +7,8 @@ import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.PeerState.NotServing;
 import java.util.Optional;
 
-/**
- * Sets data aside that the cluster no longer needs (rule {@code set-aside-old-data}). The data is renamed, never
- * deleted, and the node joins as a new member. This applies if
- *
- * <ul>
- *   <li>the data's cluster has quorum and no longer lists the member, or
- *   <li>the group's tag says that the cluster was replaced, and the replacement has quorum or needs this node to form.
- * </ul>
- *
- * <p>Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. Periodic mode
- * stops etcd, so that its next start does it.
- */
-final class OldData {
-    private final Identity own;
-    private final Observation observation;
-    private final Policy policy;
-
-    private OldData(Identity own, Observation observation, Policy policy) {
-        this.own = own;
-        this.observation = observation;
-        this.policy = policy;
-    }
-
+/** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
+record OldData(Identity own, Observation observation, Policy policy) {
     static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
         return observation
                 .dataDirectory()

@@ -15,23 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The rules of periodic mode for a node with a healthy member. The first that applies decides, one per round:
- *
- * <ol>
- *   <li>{@code tag-group}. If the tag names a cluster that the operator gave up, all voters must be healthy.
- *   <li>{@code complete-launch}, when this node's member is a healthy voter.
- *   <li>{@code remove-dead-member}, see {@link Removal}.
- *   <li>{@code promote-learner}, if the healthy voters are a quorum with it.
- *   <li>{@code remove-stuck-learner}, which costs no quorum because a learner has no vote.
- *   <li>{@code correct-peer-url}, if the cluster keeps its quorum even if the new URL is wrong, or if it has one or two
- *   healthy voters.
- *   <li>{@code wait-for-others}
- *   <li>{@code no-change-needed}
- * </ol>
- *
- * <p>One node makes a change, see {@link Turn}.
- */
+/** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/rules.md. One node makes a change, see {@link Turn}. */
 final class PeriodicRules {
     private final Member own;
     private final ClusterView view;
@@ -148,6 +132,7 @@ final class PeriodicRules {
                 .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
     }
 
+    /** The cluster must keep its quorum even if the new URL is wrong. */
     private Optional<Decision> correctPeerUrl() {
         return view.voters().stream()
                 .filter(Member::started)

@@ -5,18 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decides whether a member may be removed (rule {@code remove-dead-member}). Its etcd must not answer, the other
- * healthy voters must be a quorum, and its instance must be gone:
- *
- * <ul>
- *   <li>terminated, which EC2 must say once;
- *   <li>unknown to EC2 for {@code confirm-after};
- *   <li>stopped or outside the group for {@code remove-after}, because it may return;
- *   <li>not found at the address of a member that never started, for {@code remove-after}: an operator may be adding a
- *   machine.
- * </ul>
- */
+/** Decides whether a member may be removed (rule {@code remove-dead-member} in docs/rules.md). */
 final class Removal {
     private Removal() {}
 

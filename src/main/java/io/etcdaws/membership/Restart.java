@@ -73,7 +73,8 @@ public final class Restart {
                 "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
                         + " mount it. If the log is lost, move etcd's member directory away; the node then"
                         + " joins as a new member",
-                Rule.REFUSE_DATA_WITHOUT_LOG.because("the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
+                Rule.REFUSE_DATA_WITHOUT_LOG.because(
+                        "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
     }
 
     private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {

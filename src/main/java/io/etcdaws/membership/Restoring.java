@@ -16,16 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node restores a snapshot, and the old cluster never comes back beside the restored one.
- *
- * <ol>
- *   <li>The restoring node writes into the group's tag which cluster it restores, and that it is the one who does.
- *   <li>Every other node then stops its etcd, sets its data aside, and confirms that in the tag ({@link #decide}). But if the
- *       operator did not want to replace a cluster that serves, a node that sees one takes the tag back.
- *   <li>The restored cluster starts only when every other instance of the group has confirmed or is terminated ({@link #mayStart}).
- *       A node that has confirmed has no old data left, so no failure or restart can bring the old cluster back.
- *   <li>The other nodes join the restored cluster as new members.
- * </ol>
+ * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/snapshots.md has the steps.
  *
  * <p>Two restores never both finish: each needs the other's node to confirm, and a node that restores does not.
  */
@@ -106,8 +97,7 @@ public final class Restoring {
                 : Optional.empty();
     }
 
-    private static Optional<Decision> confirm(
-            ClusterTag tag, Restore restore, Observation observation, Reason reason) {
+    private static Optional<Decision> confirm(ClusterTag tag, Restore restore, Observation observation, Reason reason) {
         InstanceId self = observation.self().id();
         if (!restore.fenced().contains(self)) {
             return Optional.of(

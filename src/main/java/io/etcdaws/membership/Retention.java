@@ -10,18 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Which snapshots of a group are no longer needed. Kept are:
- *
- * <ul>
- *   <li>all of the last 24 hours,
- *   <li>the last one of each day for 7 days,
- *   <li>the last one of each week for 4 weeks,
- *   <li>the newest three of each cluster, however old they are.
- * </ul>
- *
- * <p>Time is counted back from the group's newest snapshot, not from now. So nothing expires while no new ones are saved.
- */
+/** Finds the snapshots that docs/snapshots.md does not keep. Time is counted back from the group's newest one, so nothing expires while no new ones are saved. */
 public final class Retention {
     private static final int ALWAYS_KEPT = 3;
     private static final Duration DAY = Duration.ofDays(1);

@@ -18,19 +18,7 @@ import java.util.Optional;
  * each after the change has been due for another {@code take-over-after}. A lock in etcd keeps two nodes from acting at
  * once. Nodes outside the group have no turn.
  */
-final class Turn {
-    private final Member own;
-    private final ClusterView view;
-    private final Observation observation;
-    private final Periodic periodic;
-
-    Turn(Member own, ClusterView view, Observation observation, Periodic periodic) {
-        this.own = own;
-        this.view = view;
-        this.observation = observation;
-        this.periodic = periodic;
-    }
-
+record Turn(Member own, ClusterView view, Observation observation, Periodic periodic) {
     /** Makes the change, or waits for the node whose turn it is. */
     Decision take(MembershipChange change, Reason reason) {
         if (isOwn(change)) {

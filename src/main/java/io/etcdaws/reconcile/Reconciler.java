@@ -279,7 +279,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     // Decide.
 
-    private Behavior<Command> decide(ObservationDraft draft, LocalFiles.Contents files, Optional<AwsFailure> withoutAws) {
+    private Behavior<Command> decide(
+            ObservationDraft draft, LocalFiles.Contents files, Optional<AwsFailure> withoutAws) {
         if (rounds.isFinishing()) {
             return this;
         }

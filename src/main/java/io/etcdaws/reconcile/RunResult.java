@@ -1,12 +1,12 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Observation;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Describe;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Reason;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,7 +16,8 @@ import java.util.Optional;
  *
  * @param message what was done; or what failed, and how to fix it
  */
-public record RunResult(ExitCode exitCode, String message, Optional<Observation> observation, Optional<Decision> decision) {
+public record RunResult(
+        ExitCode exitCode, String message, Optional<Observation> observation, Optional<Decision> decision) {
     public RunResult(ExitCode exitCode, String message) {
         this(exitCode, message, Optional.empty(), Optional.empty());
     }

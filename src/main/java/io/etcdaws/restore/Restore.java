@@ -122,8 +122,7 @@ public final class Restore {
 
     /** Whether an interrupted run has put that data in place. Another node may have completed the group's tag since. */
     private boolean isPlaced(ClusterId own, Observation seen) {
-        boolean tagged =
-                seen.group().clusterTag().filter(tag -> tag.names(own)).isPresent();
+        boolean tagged = seen.group().clusterTag().filter(tag -> tag.names(own)).isPresent();
         return Restoring.isUnderWayHere(own, seen) || (tagged && data.isPlaced() && serves(own, seen));
     }
 

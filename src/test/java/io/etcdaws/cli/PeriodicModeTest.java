@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.reconcile.Reconciler;
+import io.etcdaws.reconcile.RunResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -181,8 +181,7 @@ class RestoringTest {
 
     @Test
     void anEtcdThatWasStartedByMistakeCancelsNoRestore() {
-        Scene scene =
-                scene("b").members("a").peer("a", "serving leader").tag("restoring c2 on i-0000000b replaces c9");
+        Scene scene = scene("b").members("a").peer("a", "serving leader").tag("restoring c2 on i-0000000b replaces c9");
         Decision waits = scene.decide();
         assertInstanceOf(Decision.Wait.class, waits);
         assertEquals(Rule.RESTORE_SNAPSHOT, waits.reason().rule());
@@ -218,8 +217,8 @@ class RestoringTest {
 
     @Test
     void theTagOfALargeGroupFitsItsLimit() {
-        ClusterTag tag = ClusterTag.parse("restoring ffffffffffffffff on i-0123456789abcdef0 replaces "
-                + "f".repeat(16) + " " + "e".repeat(16) + " " + "d".repeat(16));
+        ClusterTag tag = ClusterTag.parse("restoring ffffffffffffffff on i-0123456789abcdef0 replaces " + "f".repeat(16)
+                + " " + "e".repeat(16) + " " + "d".repeat(16));
         // Over time, more instances confirm and are replaced than fit in a tag.
         for (int first = 1; first <= 9; first++) {
             String[] instances = IntStream.range(first, first + 8)

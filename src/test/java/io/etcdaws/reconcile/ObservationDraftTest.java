@@ -171,7 +171,7 @@ class ObservationDraftTest {
             round.probed(address(i + 1), peers[i]);
         }
         if (!round.lookUpsNeeded(now).isEmpty() && found != null) {
-            round.lookedUp(new Found(found, Map.of()), now);
+            round.lookedUp(new Instances(found, Map.of()), now);
         }
         Observation observation = finish(round, now);
         memory = round.memory();

@@ -102,7 +102,7 @@ class ObserverTest extends ReconcilerFixture {
         LookUp lookUp = aws.expectMessageClass(LookUp.class);
         assertEquals(new LookUp(SELF, Set.of(ID_OF_C), Set.of(), lookUp.replyTo()), lookUp);
         assertEquals(List.of(), outcomes);
-        lookUp.replyTo().tell(new GroupScanner.LookedUp(new Found(Map.of(), Map.of()), T0.plusSeconds(1)));
+        lookUp.replyTo().tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), T0.plusSeconds(1)));
 
         Sighting notFound = Sighting.once(Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, T0.plusSeconds(1));
         assertEquals(notFound, observed().sightings().get(C.id()));

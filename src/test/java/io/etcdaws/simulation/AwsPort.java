@@ -27,16 +27,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
-final class AwsPort implements GroupSource, GroupActions, InstanceMetadata {
+record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, InstanceMetadata {
     private static final String DESCRIBE = "autoscaling:DescribeAutoScalingGroups";
-
-    private final Simulation world;
-    private final Program program;
-
-    AwsPort(Simulation world, Program program) {
-        this.world = world;
-        this.program = program;
-    }
 
     @Override
     public CompletionStage<Node> node() {

@@ -8,16 +8,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Connects one copy of the program to its machine's disk. */
-final class DiskPort implements PeersFile, LocalFiles {
+record DiskPort(Simulation world, Program program) implements PeersFile, LocalFiles {
     private static final long EARLY = 60_000;
-
-    private final Simulation world;
-    private final Program program;
-
-    DiskPort(Simulation world, Program program) {
-        this.world = world;
-        this.program = program;
-    }
 
     @Override
     public boolean write(String text) throws IOException {

@@ -52,8 +52,8 @@ record Operator(Simulation world) {
         world.leader()
                 .map(leader -> leader.disk.cluster)
                 .filter(world.aws::isGivenUp)
-                .filter(cluster -> world.aws.isTagged(
-                        tag -> tag.forming() && tag.restore().isEmpty()))
+                .filter(cluster ->
+                        world.aws.isTagged(tag -> tag.forming() && tag.restore().isEmpty()))
                 .ifPresent(cluster -> {
                     world.note("operator", "keeps cluster " + cluster + " after all");
                     world.aws.machines().forEach(machine -> machine.givenUp = Optional.empty());

@@ -202,10 +202,8 @@ final class RestoreCommand {
     }
 
     private boolean isPlaced(DataDisk data, Observation seen) {
-        boolean tagged = seen.group()
-                .clusterTag()
-                .filter(tag -> tag.names(data.cluster))
-                .isPresent();
+        boolean tagged =
+                seen.group().clusterTag().filter(tag -> tag.names(data.cluster)).isPresent();
         return Restoring.isUnderWayHere(data.cluster, seen) || (tagged && machine.placed && serves(data, seen));
     }
 
