@@ -30,7 +30,7 @@ from typing import Any
 import botocore
 
 from server import Aws
-from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until
+from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until, write
 
 SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 PORTS = "2379,2380"
@@ -244,6 +244,8 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
         "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", str(JAR), "--once"], plain),
     }
+    measure(*kinds["plain 17"])
+    wait_until(lambda: any("draft" not in file.name for file in JAR.parent.glob("*.jsa")), "the first run has created its class archive")
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     for _ in range(options.repetitions + 1):
         for kind, (command, environment) in kinds.items():
@@ -317,23 +319,28 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
     return rows
 
 
-def launchers_without(lab: Lab, java: str, mode: str) -> dict[str, Path]:
-    """The unchanged launcher, and for each optimization of this mode a copy without it."""
+def options_of(lists: str) -> dict[str, str]:
+    """For each line in these lists of the launcher, the launcher's text without it."""
+    text, texts = LAUNCHER.read_text(), {}
+    for whole in re.findall(rf"^(?:{lists})=\((.*?)\)$", text, re.M | re.S):
+        for option in (line.split("#")[0].strip() for line in whole.strip().splitlines()):
+            texts[option] = text.replace(whole, whole.replace(option, ""))
+    return texts
+
+
+def optimizations(lab: Lab, java: str, mode: str) -> dict[str, str]:
+    """The launcher's text, and for each optimization of this mode the text without it."""
     text = LAUNCHER.read_text()
-    texts = {
+    return options_of(f"common|{mode}") | {
         "": text,
         "class archive": text.replace("${JVM_ARCHIVE:-", "${UNSET:-/nowhere"),
         "all options for native memory": re.sub(r"(?m)^.*(MALLOC_ARENA_MAX|TrimNativeHeapInterval).*$", "", text),
         "PlainLambdas": text.replace("set -euo pipefail", f"JVM_JAR={SHRUNK} JVM_ARCHIVE={lab.archive(java, SHRUNK)}"),
     }
-    for whole in re.findall(rf"^(?:common|{mode})=\((.*?)\)$", text, re.M | re.S):
-        for option in (line.split("#")[0].strip() for line in whole.strip().splitlines()):
-            texts[option] = text.replace(whole, whole.replace(option, ""))
-    launchers = {option: Path(tempfile.mkdtemp(dir=lab.work), "launcher") for option in texts}
-    for option, launcher in launchers.items():
-        launcher.write_text(texts[option])
-        launcher.chmod(0o755)
-    return launchers
+
+
+def launchers_without(lab: Lab, texts: dict[str, str]) -> dict[str, Path]:
+    return {option: write(Path(tempfile.mkdtemp(dir=lab.work), "launcher"), text, 0o755) for option, text in texts.items()}
 
 
 def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -347,7 +354,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return times | {"ETCD_AWS_ETCD_PROBE_TIMEOUT": "10s", "ETCD_AWS_PEERS_FILE_PATH": f"{tempfile.mkdtemp(dir=lab.work)}/peers"}
 
     for name, java in zip(("17", "25"), javas()):
-        launchers = launchers_without(lab, java, "once")
+        launchers = launchers_without(lab, optimizations(lab, java, "once"))
         for _ in range(options.repetitions):
             with ThreadPoolExecutor(len(launchers)) as pool:
                 runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], java, **settings())) for each in launchers.values()]
@@ -356,7 +363,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
         with ExitStack() as stack:
             programs = {
                 option: stack.enter_context(lab.program(instances[0], java, launcher, port, **settings()))
-                for port, (option, launcher) in enumerate(launchers_without(lab, java, "periodic").items(), 2400)
+                for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, java, "periodic")).items(), 2400)
             }
             programs[""].await_rounds(200, 600, 5)
             for option, program in programs.items():
@@ -441,6 +448,8 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),
         "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, java, **location)),
     }
+    for option, launcher in launchers_without(lab, options_of("snapshot")).items():
+        kinds[f"without {option}"] = ([str(launcher), "snapshot", "save"], kinds["program"][1])
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     writes: dict[str, list[float]] = {kind: [] for kind in kinds}
     for _ in range(min(options.repetitions, 3)):
@@ -449,7 +458,8 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
                 runs[kind].append(measure(command, environment))
             writes[kind].append(1000 * quantiles(writer.took, n=100)[98])
     walls = {kind: [run.wall for run in each] for kind, each in runs.items()}
-
+    for kind, each in runs.items():
+        print(f"{kind}: CPU {spread([run.cpu for run in each])} s, memory {spread([run.resident for run in each])} MB", file=sys.stderr)
     return [
         compared(f"snapshot of {options.megabytes} MB to S3", 1, "program", walls),
         compared("99th percentile of writes meanwhile", 1, "program", writes, "ms"),
