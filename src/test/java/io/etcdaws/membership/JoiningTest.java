@@ -61,4 +61,35 @@ class JoiningTest {
         assertDecides(once, scene);
         assertDecides(periodic, scene.periodic());
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # etcd allows one learner at a time, so a one-shot run promotes it in order to join.
+            c | a leader; b learner; c not-serving                         | promote b       | one learner at a time
+            # That etcd may run as another member, and would not become the added one.
+            c | a leader; b voter; c silent                                | wait until safe | another etcd already runs here
+            # The list is compared at each first start, so joins go one at a time.
+            e | a leader; b voter; c voter; d voter unnamed; e not-serving | wait for others | to start, or its instance to be terminated
+            # Two of three voters are healthy. A fourth voter would raise the quorum to three before it starts.
+            d | a leader; b voter; c voter not-serving; d not-serving      | wait for others | needs 3 healthy voters and has 2; i-0000000c is not healthy
+            # etcd 2 and 3.3 have no learners.
+            b | a leader version 3.3.27 v2; b not-serving                  | refuse          | set membership.join-as to voter
+            """)
+    void aNodeDoesNotAddItselfYet(String self, String nodes, String decided, String reason) {
+        assertDecides("join-cluster", decided, reason, Scene.of(self).nodes(nodes.split("; ")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # No firewall blocks a node's own address, so silence means a hung etcd that has data.
+            c | a leader; b voter; c voter silent                                  | stop etcd on this node
+            # The configured data directory may be wrong, because the running etcd has its data somewhere.
+            c | a leader; b voter; c voter                                         | set etcd.data-dir
+            # Too few voters are healthy. The leader answered before they were lost.
+            d | a leader; b voter silent; c voter not-serving; d voter not-serving | needs 2 healthy voters and has 1
+            """)
+    void aMemberWithAnEmptyDiskIsNotReplacedWhileThatIsUnsafe(String self, String nodes, String reason) {
+        Scene scene = Scene.of(self).nodes(nodes.split("; ")).data("empty");
+        assertDecides("replace-lost-disk", "wait until safe", reason, scene);
+    }
 }

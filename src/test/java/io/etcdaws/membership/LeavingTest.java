@@ -124,4 +124,40 @@ class LeavingTest {
         Scene scene = scene(Kind.TERMINATING, "a not-serving, " + lifecycle, "b leader");
         assertDecides(decided, scene.data("holds-data"));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # It has no vote: it only keeps others from joining.
+            c | a leader; b voter; c learner, Terminating:Wait                         | remove c                 | is terminating
+            # If its instance terminates anyway, no election is needed.
+            a | a leader, Terminating:Wait; b voter; c voter not-serving               | transfer leadership to b | needs 2 healthy voters and has 1
+            # The other healthy voters are not a quorum. A replacement may join in the meantime.
+            b | a leader; b voter, Terminating:Wait; c voter not-serving               | hold terminating         | needs 2 healthy voters and has 1; i-0000000c is not healthy
+            # The cluster may need this data to recover.
+            b | a voter no-quorum; b voter no-quorum, Terminating:Wait; c voter silent | hold terminating         | the data on this node may be needed
+            # Its client certificate may have expired, and a misconfigured data directory looks empty.
+            b | a rejected; b rejected, Terminating:Wait; c rejected                   | hold terminating         | the data on this node may be needed
+            # It writes no peers file, but its data may be needed.
+            a | a voter no-quorum, Terminating:Wait; b holds-data cluster c2           | hold terminating         | data on this node may be needed
+            """)
+    void aTerminatingMemberLeavesOnlyIfTheOthersKeepQuorum(String self, String nodes, String decided, String reason) {
+        Scene scene = Scene.of(self).settled().notice(Kind.TERMINATING).nodes(nodes.split("; "));
+        assertDecides("leave-cluster", decided, reason, scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A sudden termination would force an election.
+            a | a leader; b voter; c voter                | transfer leadership to b | its member is the leader
+            # Nodes only know their own risk. Otherwise two at-risk nodes would keep swapping leadership.
+            b | a voter; b leader; c voter                | transfer leadership to c | may terminate this instance soon
+            # The other healthy voters meet the desired capacity.
+            b | a leader; b voter; c voter; d voter       | remove b                 | has enough voters
+            # Otherwise it would keep leaving and joining.
+            b | a leader; b not-serving; c voter; d voter | wait for others          | has enough voters
+            """)
+    void aNodeAtRiskSaysWhyItActs(String self, String nodes, String decided, String reason) {
+        Scene scene = Scene.of(self).settled().notice(Kind.AT_RISK).nodes(nodes.split("; "));
+        assertDecides("leave-if-at-risk", decided, reason, scene.desired(3));
+    }
 }

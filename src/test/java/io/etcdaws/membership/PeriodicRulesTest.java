@@ -139,4 +139,34 @@ class PeriodicRulesTest {
                 scene("a leader", "b voter silent, not-found outside 1s 1", "c voter silent, terminated outside 1s 1");
         decides("wait-for-others: wait for others", scene);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The tag keeps new nodes from forming an empty cluster.
+            a leader; b voter; c voter
+            # If the healthy voters were lost before that voter starts, only the tag would show that a cluster existed.
+            a leader; b voter; c voter not-serving
+            # Without the tag, a group that loses all its members looks like a new one.
+            a leader, Pending:Wait; b voter; c voter
+            """)
+    void theLeadersNodeTagsTheGroup(String nodes) {
+        Scene scene = Scene.of("a").settled().nodes(nodes.split("; "));
+        assertDecides("tag-group", "write tag c1", "the cluster has quorum", scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Only one look-up has missed the instance, and AWS may lag.
+            a leader; b voter; c voter silent, not-found outside 0s 1 | wait for time   | waiting for confirmation
+            # The leader has quorum, but this node reaches no other voter, so the quorum may not last.
+            a leader; b voter silent; c voter silent; d learner       | wait for others | to become a voter
+            # The instance is about to join.
+            a leader; b voter; c not-serving                          | wait for others | i-0000000c at 10.0.0.3 (InService) to join
+            # It was added a moment ago.
+            a leader; b voter; c voter unnamed                        | wait for others | the new member at 10.0.0.3 to start
+            """)
+    void saysWhatItWaitsFor(String nodes, String decided, String reason) {
+        Scene scene = Scene.of("a").settled().tag("c1").nodes(nodes.split("; "));
+        assertDecides("wait-for-others", decided, reason, scene);
+    }
 }

@@ -160,4 +160,15 @@ class RemovalTest {
     void aQuorumIsMoreThanHalf(int voters, int quorum) {
         assertEquals(quorum, ClusterView.quorumOf(voters));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The node observes the cluster again after each removal.
+            a leader; b voter; c voter; d voter silent, terminated outside 1m 3; e voter silent, terminated outside 1m 3; f not-serving | remove d        | 3 of 4 voters are healthy
+            # This node sees too few healthy voters, and the cluster must still work after a removal.
+            a leader; b voter silent; c voter silent; d voter silent, terminated outside 1m 3; f not-serving                            | wait for others | needs 2 healthy voters and has 1
+            """)
+    void aJoiningNodeRemovesOneDeadMemberAtATimeAndKeepsQuorum(String nodes, String decided, String reason) {
+        assertDecides("remove-dead-member", decided, reason, Scene.of("f").nodes(nodes.split("; ")));
+    }
 }

@@ -46,4 +46,30 @@ class RestartTest {
         assertInstanceOf(Decision.KeepPeersFile.class, withTag.apply(Optional.of(ClusterTag.parse("c1"))));
         assertInstanceOf(Decision.Refuse.class, withTag.apply(Optional.empty()));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Two members with one id would vote, and acknowledged writes could be lost.
+            c | a leader; b voter; c voter not-serving                           | member 1 of c1 written-on a
+            # etcd-aws was not installed when the disk was copied, so there is no note beside the data.
+            c | a leader; b voter; c voter not-serving                           | member 1 of c1
+            # With the copy, the cluster would have a quorum that lacks acknowledged writes.
+            d | a voter silent; b voter silent; c voter no-quorum; d not-serving | member 1 of c1
+            """)
+    void refusesACopyOfTheFirstMembersData(String self, String nodes, String data) {
+        Scene scene = Scene.of(self).nodes(nodes.split("; ")).data(data);
+        assertDecides("refuse-copied-data", "refuse", "copied from instance i-0000000a", scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A quorum of the old cluster would serve beside the new one.
+            a leader; b voter; c voter not-serving      | set aside       | was replaced by c1
+            # Until then it may be the only data there is.
+            a not-serving; b not-serving; c not-serving | wait for others | cluster c1 to serve
+            """)
+    void dataOfAReplacedClusterIsSetAsideWhenItsSuccessorServes(String nodes, String decided, String reason) {
+        Scene scene = Scene.of("c").nodes(nodes.split("; ")).data("member 3 of c9");
+        assertDecides("set-aside-old-data", decided, reason, scene.tag("c1 replaces c9"));
+    }
 }
