@@ -119,7 +119,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     }
 
     /**
-     * The tag of a cluster that forms instead of this one. If this one is still tagged as forming, its data stays valid: without
+     * The tag of a cluster that forms instead of this one. If this one still says "forming", its data stays valid: without
      * periodic mode, the tag says so even after the cluster has served for months.
      *
      * @param givenUp the cluster whose data is given up. All nodes derive the new cluster's token from it

@@ -56,7 +56,7 @@ final class PeriodicRules {
         }
         Optional<ClusterTag> tag = observation.tag();
         if (tag.isEmpty()) {
-            return writeFirstTag(ClusterTag.of(view.id()), "the group has no tag that names it yet");
+            return writeFirstTag(ClusterTag.of(view.id()), "no tag of the group names it yet");
         }
         return tag.get().forming()
                 ? writeFirstTag(tag.get().served(view.id()), "the group's tag still says that it is forming")
@@ -132,7 +132,6 @@ final class PeriodicRules {
                 .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
     }
 
-    /** The cluster must keep its quorum even if the new URL is wrong. */
     private Optional<Decision> correctPeerUrl() {
         return view.voters().stream()
                 .filter(Member::started)
