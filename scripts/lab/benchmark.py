@@ -242,10 +242,10 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
         "launcher 17": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java17)),
         "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
-        "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", str(JAR), "--once"], plain),
+        "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", shutil.copy(JAR, lab.work), "--once"], plain),
     }
     measure(*kinds["plain 17"])
-    wait_until(lambda: any("draft" not in file.name for file in JAR.parent.glob("*.jsa")), "the first run has created its class archive")
+    wait_until(lambda: any("draft" not in file.name for file in lab.work.glob("*.jsa")), "the first run has created its class archive")
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     for _ in range(options.repetitions + 1):
         for kind, (command, environment) in kinds.items():
