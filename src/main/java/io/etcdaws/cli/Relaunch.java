@@ -1,5 +1,6 @@
 package io.etcdaws.cli;
 
+import java.nio.file.Files;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,6 +62,11 @@ final class Relaunch {
 
     /** Whoever kills the first process expects that nothing is changed afterwards. Old versions of setpriv cannot ensure that. */
     private static boolean canEndWithParent() throws IOException, InterruptedException {
+        // Linux drops the signal when it starts a Java that has file capabilities.
+        boolean capable = !Files.readString(Path.of("/proc/self/status")).contains("CapPrm:\t0000000000000000");
+        if (capable && !"root".equals(System.getProperty("user.name"))) {
+            return false;
+        }
         List<String> trial = new ArrayList<>(END_WITH_PARENT);
         trial.add("/bin/true");
         return ClassArchive.startSilently(trial).waitFor() == 0;
