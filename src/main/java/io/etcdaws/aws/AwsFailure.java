@@ -124,7 +124,8 @@ public final class AwsFailure extends RuntimeException {
                     + action + " in the role of the instance";
             return new AwsFailure(Kind.DENIED, action + " was denied (" + said + ")" + advice, false, answer);
         }
-        boolean retryable = answer.statusCode() >= 500;
+        // The caller has just read this group, so this answer of AWS may be outdated.
+        boolean retryable = answer.statusCode() >= 500 || text.startsWith("AutoScalingGroup name not found");
         return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")", retryable, answer);
     }
 

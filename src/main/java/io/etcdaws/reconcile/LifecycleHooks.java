@@ -140,8 +140,9 @@ final class LifecycleHooks {
             return rounds.fail(RunResult.of(why));
         }
         // The cluster must not wait for a permission that may never come.
-        log.warn("cannot complete the launch hook; trying again only after a restart or reload: {}", why.getMessage());
+        log.warn("cannot complete the launch hook; trying again in a minute: {}", why.getMessage());
         situation.handled = seen.lifecycle();
+        completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
         return rounds.continueAfter(pacing.regular(), "the launch hook could not be completed");
     }
 

@@ -72,13 +72,13 @@ class AwsGroupActionsTest extends AwsApiFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "400, ValidationError, AutoScalingGroup name not found - null",
-        "400, ValidationError, The action No active Lifecycle Action found is unknown",
-        "400, Other, No active Lifecycle Action found with instance ID i-00000001",
+        "400, ValidationError, AutoScalingGroup name not found - null, true",
+        "400, ValidationError, The action No active Lifecycle Action found is unknown, false",
+        "400, Other, No active Lifecycle Action found with instance ID i-00000001, false",
     })
-    void failsOnOtherRefusals(int status, String code, String message) {
+    void failsOnOtherRefusals(int status, String code, String message, boolean retryable) {
         answer(COMPLETE, autoScalingError(status, code, message));
-        assertFails(act(COMPLETE), Kind.OTHER, message);
+        assertEquals(retryable, assertFails(act(COMPLETE), Kind.OTHER, message).retryable());
     }
 
     @ParameterizedTest

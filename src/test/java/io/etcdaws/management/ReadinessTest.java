@@ -122,8 +122,8 @@ class ReadinessTest {
         readiness.ended(converged(atRisk));
         assertEquals(List.of(), problems());
         SeenCluster cluster = SeenCluster.in(healthy()).orElseThrow();
-        readiness.ended(
-                round(atRisk, new Decision.TransferLeadership(Samples.B, cluster.view(), reason(Rule.LEAVE_IF_AT_RISK))));
+        readiness.ended(round(
+                atRisk, new Decision.TransferLeadership(Samples.B, cluster.view(), reason(Rule.LEAVE_IF_AT_RISK))));
         assertEquals(List.of(), problems());
         readiness.ended(round(atRisk, new Decision.Refuse("", reason(Rule.LEAVE_IF_AT_RISK))));
         assertNotReady("this node is leaving: so it is");

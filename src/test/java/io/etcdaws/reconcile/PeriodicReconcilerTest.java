@@ -438,7 +438,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void continuesIfItMayNotCompleteTheLaunch() {
+    void continuesIfItMayNotCompleteTheLaunchAndTriesAgainLater() {
         converged();
         scannedLater(withSelf("Pending:Wait"));
         groupActions.asked("complete LAUNCHING").completeExceptionally(AwsFailures.of(Kind.DENIED, "not allowed"));
@@ -446,6 +446,10 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         scannedLater(withSelf("Pending:Wait"));
         fileIsUnchanged();
         groupActions.expectNone();
+        pass(Duration.ofMinutes(1));
+        scanned(withSelf("Pending:Wait"));
+        scanned(withSelf("Pending:Wait")); // A status is not enough for an action.
+        assertFalse(groupActions.asked("complete LAUNCHING").isDone());
     }
 
     /** The group with this instance in that lifecycle state. */
