@@ -32,7 +32,7 @@ class SmallWorldsTest {
             correct-peer-url: change membership, leave to other
             enter-warm-pool: complete launching
             follow-members: wait for others, write proxy
-            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write tag, write new
+            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
             identify-node: wait for others
             join-cluster: change membership, refuse, wait for others, wait until safe
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
