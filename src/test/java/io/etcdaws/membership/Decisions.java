@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the parts of a decision, and formats it for comparison. */
 public final class Decisions {
@@ -103,6 +104,11 @@ public final class Decisions {
         String text = explanation(decision);
         assertEquals(rule + ": " + expected, decision.reason().rule() + ": " + format(decision), text);
         assertTrue(text.contains(reason), text);
+    }
+
+    /** Checks the entries of the peers file, such as {@code a b etcd1=http://10.0.0.3:2380}. */
+    static void assertFile(String entries, Scene scene) {
+        assertEquals(Stream.of(entries.split(" ")).map(Scenario::fileEntry).toList(), file(scene.decide()));
     }
 
     private static String format(MembershipChange change) {

@@ -116,4 +116,21 @@ class LearnersTest {
         Scene detached = Scene.running("a", "a leader", "b voter", "c learner, " + instance, "d " + joiner);
         assertDecides("wait-for-others", "wait for others", "to become a voter", detached);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # etcd allows one learner at a time, so no other node could join.
+            a leader index 9000; b voter; c learner index 100               | c 5m | remove-stuck-learner | remove c        | no progress
+            # Its node died between the addition and the start of its etcd.
+            a leader; b voter; c learner unnamed                            | c 6m | remove-stuck-learner | remove c        | no progress
+            # It has caught up, and an idle cluster has nothing to replicate. It is terminating, so it is not promoted either.
+            a leader; b voter; c learner, Terminating:Wait                  | c 1h | wait-for-others      | wait for others | to become a voter
+            # Too few voters are healthy to commit the removal.
+            a leader; b voter silent; c voter silent; d learner not-serving | d 1h | wait-for-others      | wait for others | to become a voter
+            """)
+    void aLearnerWithoutProgressIsRemovedIfItIsBehindAndThereIsQuorum(
+            String nodes, String idle, String rule, String decided, String reason) {
+        Scene running = Scene.running("a", nodes.split("; "));
+        assertDecides(rule, decided, reason, running.set("learners-idle", idle));
+    }
 }

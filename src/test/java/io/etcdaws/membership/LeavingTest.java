@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Decisions.assertDecides;
+import static io.etcdaws.membership.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests edge cases of leaving that the scenarios do not cover. */
+/** Tests what a node does after a termination notice. */
 class LeavingTest {
     /** A scene in which the first node decides after a notice. */
     private static Scene scene(Kind notice, String... nodes) {
@@ -21,6 +22,10 @@ class LeavingTest {
     /** A healthy cluster of three, led by the first node, which decides. */
     private static Scene scene(Kind notice) {
         return scene(notice, "a leader", "b voter", "c voter");
+    }
+
+    private static Scene terminating(String self, String nodes) {
+        return Scene.of(self).settled().notice(Kind.TERMINATING).nodes(nodes.split("; "));
     }
 
     @ParameterizedTest
@@ -105,12 +110,6 @@ class LeavingTest {
         assertDecides(decided, scene(Kind.AT_RISK, nodes.split("; ")).desired(desired));
     }
 
-    @Test
-    void leadershipWrapsAroundToTheLowestId() {
-        Scene scene = Scene.of("c").settled().notice(Kind.AT_RISK).nodes("a voter", "b voter", "c leader");
-        assertDecides("transfer leadership to a", scene);
-    }
-
     @ParameterizedTest
     @CsvSource({
         "Terminating:Wait, complete terminating",
@@ -141,8 +140,69 @@ class LeavingTest {
             a | a voter no-quorum, Terminating:Wait; b holds-data cluster c2           | hold terminating         | data on this node may be needed
             """)
     void aTerminatingMemberLeavesOnlyIfTheOthersKeepQuorum(String self, String nodes, String decided, String reason) {
-        Scene scene = Scene.of(self).settled().notice(Kind.TERMINATING).nodes(nodes.split("; "));
+        assertDecides("leave-cluster", decided, reason, terminating(self, nodes));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The change transfers the leadership before it removes the leader.
+            a | a leader, Terminating:Wait; b voter; c voter                        | 2 | remove a         | 2 of 2 voters are healthy
+            # A member that never started raises the quorum without voting.
+            d | a leader; b voter; c voter; d voter never-started, Terminating:Wait | 3 | remove d         | is terminating
+            # The last voter has the only copy. Its instance is held as long as the hook allows.
+            a | a leader, Terminating:Wait                                          | 1 | hold terminating | set the group's desired capacity to 0
+            """)
+    void theLeaderAndAnUnstartedMemberLeaveButNotTheLastVoter(
+            String self, String nodes, int desired, String decided, String reason) {
+        assertDecides("leave-cluster", decided, reason, terminating(self, nodes).desired(desired));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Its vote lets the cluster tolerate another failure in the meantime.
+            serving     | 0s  | hold terminating | its replacement to become a voter
+            # After replace-timeout the hook will expire, and leaving is better than being terminated as a member.
+            serving     | 31m | remove c         | is terminating
+            # etcd adds no member while a voter is down.
+            not-serving | 0s  | remove c         | is terminating
+            """)
+    void onlyAHealthyVoterWaitsForItsReplacementAndNotForever(
+            String etcd, String waited, String decided, String reason) {
+        Scene scene = terminating("c", "a leader; b voter; c voter " + etcd + ", Terminating:Wait");
+        scene.tag("c1").data("member 3 of c1").set("noticed-for", waited);
         assertDecides("leave-cluster", decided, reason, scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # The data is of another cluster. The serving one may have been started by mistake.
+            c | a leader; b voter; c voter not-serving                           | member 3 of c9 | hold terminating     | a cluster with quorum
+            # All members may be stopped, and this node may have the only copy of the data.
+            b | a not-serving; c not-serving; b not-serving                      | unknown        | hold terminating     | the data on this node may be needed
+            # A removed member's data prevents joining, but is not a reason to hold the instance.
+            c | a leader; b voter; c not-serving                                 | holds-data     | complete terminating | not a member of the cluster
+            # A node without data could only join a cluster with quorum.
+            d | a voter no-quorum; b voter silent; c voter silent; d not-serving | empty          | complete terminating | this node has no data
+            """)
+    void aTerminatingNodeHoldsItsInstanceOnlyIfItsDataMayBeNeeded(
+            String self, String nodes, String data, String decided, String reason) {
+        // This node is the last one in each row.
+        Scene scene = terminating(self, nodes + ", Terminating:Wait");
+        assertDecides("leave-cluster", decided, reason, scene.data(data));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # It leaves even before it has written a peers file: it does not need to start etcd, and has little time left.
+            c | periodic | a leader; b voter; c voter             | remove c        | instance metadata: told so
+            # It does not join, because its member would have to be removed again.
+            c | periodic | a leader; b voter; c not-serving       | wait for others | EC2 to terminate
+            # The quorum needs it, so it stays until its instance terminates. No hook can delay that.
+            b | settled  | a leader; b voter; c voter not-serving | wait until safe | cannot leave
+            """)
+    void anInterruptedSpotInstanceLeavesIfItCan(String self, String mode, String nodes, String decided, String reason) {
+        Scene scene = Scene.of(self).set("mode", mode).notice(Kind.INTERRUPTED);
+        assertDecides("leave-cluster", decided, reason, scene.nodes(nodes.split("; ")));
     }
 
     @ParameterizedTest
@@ -151,6 +211,8 @@ class LeavingTest {
             a | a leader; b voter; c voter                | transfer leadership to b | its member is the leader
             # Nodes only know their own risk. Otherwise two at-risk nodes would keep swapping leadership.
             b | a voter; b leader; c voter                | transfer leadership to c | may terminate this instance soon
+            # The leadership wraps around to the lowest id.
+            c | a voter; b voter; c leader                | transfer leadership to a | its member is the leader
             # The other healthy voters meet the desired capacity.
             b | a leader; b voter; c voter; d voter       | remove b                 | has enough voters
             # Otherwise it would keep leaving and joining.
@@ -159,5 +221,20 @@ class LeavingTest {
     void aNodeAtRiskSaysWhyItActs(String self, String nodes, String decided, String reason) {
         Scene scene = Scene.of(self).settled().notice(Kind.AT_RISK).nodes(nodes.split("; "));
         assertDecides("leave-if-at-risk", decided, reason, scene.desired(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A follower stays, because its instance may never be interrupted.
+            b | a leader; b voter; c voter               | false | a b c
+            # A leader transfers only once. All nodes may be at risk for days, and would keep passing leadership around.
+            a | a leader; b voter; c voter               | true  | a b c
+            # No other member in the group can lead. A member outside the group may not run etcd-aws.
+            a | a leader; b voter, running outside 1h 99 | false | a b
+            """)
+    void aNodeAtRiskChangesNothing(String self, String nodes, String transferred, String file) {
+        Scene scene = Scene.running(self, nodes.split("; ")).notice(Kind.AT_RISK);
+        assertDecides("no-change-needed", "converged", "are healthy", scene.set("transferred", transferred));
+        assertFile(file, scene);
     }
 }

@@ -1,9 +1,9 @@
 package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Decisions.assertDecides;
+import static io.etcdaws.membership.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,7 +101,7 @@ class PeriodicRulesTest {
     void doesNotTagTheGroup(String self, String key, String value) {
         Scene scene = Scene.of(self).settled().nodes("a leader", "b voter", "c voter");
         assertDecides("no-change-needed", "converged", "are healthy", scene.set(key, value));
-        assertEquals(Stream.of("a", "b", "c").map(Scenario::fileEntry).toList(), Decisions.file(scene.decide()));
+        assertFile("a b c", scene);
     }
 
     @Test

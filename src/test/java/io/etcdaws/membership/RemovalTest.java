@@ -148,6 +148,21 @@ class RemovalTest {
         assertEquals(verdict, verdict(scene));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # A node that died after it was added must not block the group forever.
+            d terminated outside 20s 1 | remove d      | is terminated
+            # No instance is known. An operator may be adding a machine of another kind by hand, so remove-after must pass.
+            - not-found outside 30s 12 | wait for time | the instance at 10.0.0.4 (30 s left)
+            # EC2 forgets the addresses of terminated instances.
+            - not-found outside 60s 24 | remove d      | unknown to EC2
+            """)
+    void aJoiningNodeRemovesAnUnstartedMemberWhoseInstanceIsGone(String sighting, String decided, String reason) {
+        Scene unstarted = Scene.of("e").nodes("a leader", "b voter", "c voter", "d voter unnamed silent, outside");
+        unstarted.nodes("e not-serving").sighting("d", sighting);
+        assertDecides("remove-dead-member", decided, reason, unstarted);
+    }
+
     @Test
     void aDeadLearnerCostsNoQuorum() {
         scene.members("a", "b", "c learner").sighting("c", "c terminated outside 1m 2");

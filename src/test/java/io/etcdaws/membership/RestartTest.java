@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import static io.etcdaws.membership.Decisions.assertDecides;
+import static io.etcdaws.membership.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -49,6 +50,34 @@ class RestartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            # The whole group was rebooted, and one node must start first.
+            a | a not-serving; b silent; c silent                       | etcd can start
+            # Another member waits, and the cluster needs this node to regain quorum.
+            b | a voter holds-data; b voter not-serving; c voter silent | until more members start
+            # The leader cannot be reached, but a restart does not need the member list.
+            c | a voter silent; b voter; c voter not-serving            | no reliable member list
+            """)
+    void aNodeWithDataRestartsWithItsPeersFile(String self, String nodes, String reason) {
+        Scene scene = Scene.of(self).nodes(nodes.split("; ")).data("holds-data");
+        assertDecides("start-with-own-data", "keep peers file", reason, scene.set("peers-file", "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # Unseen data may be gone, and the old file may say new. With existing, etcd fails instead of forming a cluster.
+            silent      | unknown    | true
+            # The file was lost or never written. If the data is lost too, existing also makes etcd fail.
+            not-serving | holds-data | false
+            """)
+    void aRebootedNodeOfATaggedGroupGetsAFileThatCannotFormACluster(String others, String data, String hasFile) {
+        Scene scene = Scene.of("a").tag("c1").data(data).set("peers-file", hasFile);
+        scene.nodes("a not-serving", "b " + others, "c " + others);
+        assertDecides("start-with-own-data", "write existing", "etcd can start", scene);
+        assertFile("a b c", scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             # Two members with one id would vote, and acknowledged writes could be lost.
             c | a leader; b voter; c voter not-serving                           | member 1 of c1 written-on a
             # etcd-aws was not installed when the disk was copied, so there is no note beside the data.
@@ -71,5 +100,17 @@ class RestartTest {
     void dataOfAReplacedClusterIsSetAsideWhenItsSuccessorServes(String nodes, String decided, String reason) {
         Scene scene = Scene.of("c").nodes(nodes.split("; ")).data("member 3 of c9");
         assertDecides("set-aside-old-data", decided, reason, scene.tag("c1 replaces c9"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # An etcd that has the data open would keep writing to files that have moved.
+            once     | silent      | member 9 of c1 written-on c | stop etcd on this node
+            # In periodic mode etcd may start at any time, and data that moves under a running etcd is lost.
+            periodic | not-serving | member 9 of c1              | systemctl restart etcd
+            """)
+    void dataOfARemovedMemberIsNotSetAsideWhileEtcdMayRun(String mode, String etcd, String data, String reason) {
+        Scene scene = Scene.of("c").set("mode", mode).nodes("a leader", "b voter", "c " + etcd);
+        assertDecides("set-aside-old-data", "wait until safe", reason, scene.data(data));
     }
 }

@@ -31,6 +31,16 @@ class TurnTest {
         assertDecides(acts ? "remove e" : "leave to b: remove e", scene(self).set("overdue", "remove e for " + due));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            c voter silent, terminated outside 0s 1 | remove-dead-member | remove c  | is terminated
+            c learner                               | promote-learner    | promote c | up to date
+            """)
+    void aFollowerLeavesAChangeToTheLeadersNode(String third, String rule, String change, String reason) {
+        Scene scene = Scene.of("b").settled().nodes("a leader", "b voter", third);
+        assertDecides(rule, "leave to a: " + change, reason, scene);
+    }
+
     @Test
     void aVoterThatIsNotHealthyHasNoRank() {
         assertDecides("remove e", scene("d").peer("a", "not-serving").set("overdue", "remove e for 10s"));
