@@ -1,5 +1,7 @@
 package io.etcdaws;
 
+import static java.util.Optional.empty;
+
 import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
@@ -15,6 +17,7 @@ import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
 import io.etcdaws.membership.Node;
+import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerUrl;
@@ -43,19 +46,6 @@ public final class Samples {
     public static final String PEERS_FILE =
             "ETCD_NAME=i-0000000a\nETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380\"\n";
 
-    public static final Continuity FIRST_ROUND = new Continuity(
-            false,
-            Optional.empty(),
-            Optional.empty(),
-            Instant.MAX,
-            Map.of(),
-            Map.of(),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            false,
-            false);
-
     private Samples() {}
 
     public static Policy policy(Role role, boolean periodic) {
@@ -63,8 +53,8 @@ public final class Samples {
                 role,
                 JoinAs.AUTO,
                 Duration.ofMinutes(1),
-                Optional.empty(),
-                periodic ? Optional.of(Defaults.PERIODIC.build()) : Optional.empty());
+                empty(),
+                periodic ? Optional.of(Defaults.PERIODIC.build()) : empty());
     }
 
     public static Policy policy(
@@ -91,7 +81,7 @@ public final class Samples {
     }
 
     public static Group group(Instance... instances) {
-        return new Group("etcd", instances.length, List.of(instances), Optional.empty());
+        return new Group("etcd", instances.length, List.of(instances), empty());
     }
 
     /** In service and running. */
@@ -148,7 +138,13 @@ public final class Samples {
     /** The observation of a node that has a peers file and no memory of earlier rounds. */
     public static Observation observation(
             Instant at, Node self, Group group, DataDirectory data, Map<Address, PeerState> peers) {
-        return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), FIRST_ROUND);
+        Continuity known = firstRound(empty());
+        return new Observation(at, self, group, at, at, 2, data, PeersFileState.CURRENT, peers, Map.of(), known);
+    }
+
+    /** What a process knows in its first round. */
+    public static Continuity firstRound(Optional<Notice> notice) {
+        return new Continuity(false, empty(), notice, T0, Map.of(), Map.of(), empty(), empty(), false, false, false);
     }
 
     /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */

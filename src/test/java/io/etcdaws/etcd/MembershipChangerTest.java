@@ -36,10 +36,8 @@ class MembershipChangerTest {
 
     @Test
     void repliesHowTheChangeEndedAndTakesTheNext() {
-        changer.tell(removal(3));
-        assertInstanceOf(Changed.class, caller.receiveMessage());
-        changer.tell(removal(2));
-        assertInstanceOf(Changed.class, caller.receiveMessage());
+        assertInstanceOf(Changed.class, ask(removal(3)));
+        assertInstanceOf(Changed.class, ask(removal(2)));
         time.timePasses(LONGEST);
         caller.expectNoMessage(Duration.ZERO);
     }
@@ -47,18 +45,15 @@ class MembershipChangerTest {
     @Test
     void releasesTheLockThatItsEarlierChangeLeft() {
         etcd.unlockFailure = failure(Kind.TIMED_OUT);
-        changer.tell(removal(3));
-        assertInstanceOf(Changed.class, caller.receiveMessage());
+        assertInstanceOf(Changed.class, ask(removal(3)));
         etcd.unlockFailure = Optional.empty();
-        changer.tell(removal(2));
-        assertInstanceOf(Changed.class, caller.receiveMessage());
+        assertInstanceOf(Changed.class, ask(removal(2)));
     }
 
     @Test
     void leavesTheLockOfAnotherProcessOfTheSameName() {
         etcd.lockHolder = Optional.of("me");
-        changer.tell(removal(3));
-        assertInstanceOf(ChangeOutcome.Locked.class, caller.receiveMessage());
+        assertInstanceOf(ChangeOutcome.Locked.class, ask(removal(3)));
         assertFalse(etcd.log.contains("10.0.0.1 unlock"));
     }
 
@@ -73,8 +68,7 @@ class MembershipChangerTest {
 
     @Test
     void transfersTheLeadershipAndRepliesHowThatEnded() {
-        changer.tell(transfer());
-        assertInstanceOf(Changed.class, caller.receiveMessage());
+        assertInstanceOf(Changed.class, ask(transfer()));
         assertFalse(etcd.log.contains("10.0.0.1 lock"));
     }
 
@@ -86,11 +80,9 @@ class MembershipChangerTest {
     void makesOneChangeOrTransferAtATime() {
         etcd.hangsAt = "lock";
         changer.tell(removal(3));
-        changer.tell(removal(2));
-        Refused second = assertInstanceOf(Refused.class, caller.receiveMessage());
+        Refused second = assertInstanceOf(Refused.class, ask(removal(2)));
         assertFalse(second.permanent());
-        changer.tell(transfer());
-        assertInstanceOf(Refused.class, caller.receiveMessage());
+        assertInstanceOf(Refused.class, ask(transfer()));
     }
 
     @Test
@@ -124,5 +116,10 @@ class MembershipChangerTest {
 
     private Apply removal(int number) {
         return new Apply(new Remove(voter(number)), etcd.view(), etcd.voters(), caller.ref());
+    }
+
+    private ChangeOutcome ask(MembershipChanger.Command request) {
+        changer.tell(request);
+        return caller.receiveMessage();
     }
 }

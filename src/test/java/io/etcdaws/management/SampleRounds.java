@@ -13,7 +13,6 @@ import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Continuity;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
@@ -96,10 +95,8 @@ public final class SampleRounds {
         Instance self = Samples.instance("i-0000000a", "10.0.0.1", lifecycle, InstanceState.RUNNING);
         List<Instance> instances = List.of(self, Samples.instance(2), Samples.instance(3));
         Group group = new Group("etcd", 3, instances, Optional.of(ClusterTag.of(CLUSTER)));
-        Continuity known =
-                new Continuity(false, empty(), notice, T0, Map.of(), Map.of(), empty(), empty(), false, false, false);
         return Samples.observation(T0, SELF, group, DataDirectory.UNIDENTIFIED, peers)
-                .with(known);
+                .with(Samples.firstRound(notice));
     }
 
     static Reason reason(Rule rule) {

@@ -117,19 +117,13 @@ class ConditionsTest {
         }
     }
 
-    @Test
-    void aLostQuorumIsReportedWithTheMissingMembers() {
-        Scene scene = scene("a voter no-quorum", "b voter not-serving", "c voter not-serving");
-        has(Kind.NO_QUORUM, "1 of its 3 voters", "bring back i-0000000b, i-0000000c", scene);
-    }
-
-    @Test
-    void aQuorumThatIsLostPermanentlyIsReportedWithTheFix() {
-        Scene scene = scene(
-                "a voter no-quorum",
-                "b voter silent, terminated outside 0s 1",
-                "c voter silent, terminated outside 0s 1");
-        has(Kind.NO_QUORUM, "lost its quorum for good", "still has its data (i-0000000a)", scene);
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            not-serving                     | 1 of its 3 voters        | bring back i-0000000b, i-0000000c
+            silent, terminated outside 0s 1 | lost its quorum for good | still has its data (i-0000000a)
+            """)
+    void aLostQuorumIsReportedWithTheFix(String others, String message, String fix) {
+        has(Kind.NO_QUORUM, message, fix, scene("a voter no-quorum", "b voter " + others, "c voter " + others));
     }
 
     @Test

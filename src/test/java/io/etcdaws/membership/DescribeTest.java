@@ -20,15 +20,11 @@ class DescribeTest {
         "PT1M59.9S, 119 s",
         "PT2M, 2 min",
         "PT62M5S, 62 min 5 s",
-        "PT-3S, 0.0 s"
+        "PT-3S, 0.0 s",
+        "PT" + Long.MAX_VALUE + "S, 153722867280912930 min 7 s"
     })
     void aDurationIsDescribedInSecondsOrMinutes(Duration duration, String said) {
         assertEquals(said, Describe.duration(duration));
-    }
-
-    @Test
-    void anEndlessDurationIsDescribedToo() {
-        assertEquals("153722867280912930 min 7 s", Describe.duration(Duration.ofSeconds(Long.MAX_VALUE)));
     }
 
     @Test

@@ -343,7 +343,7 @@ final class SmallWorlds {
                     file ? PeersFileState.CURRENT : PeersFileState.MISSING,
                     probes,
                     sightings,
-                    periodic ? continuity() : Samples.FIRST_ROUND);
+                    periodic ? continuity() : Samples.firstRound(Optional.empty()));
             Setup setup = own.setup;
             Policy policy = Scene.policy(
                     setup == Setup.PROXY ? Role.PROXY : Role.MEMBER,

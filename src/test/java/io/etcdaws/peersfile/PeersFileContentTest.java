@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -109,10 +110,7 @@ final class PeersFileContentTest {
 
     @Test
     void listensEverywhereIfTheOwnHostIsANameSinceEtcdBindsToAddressesOnly() {
-        InitialCluster named =
-                new InitialCluster(State.NEW, "a", List.of(new Entry("a", "https://a.example.org:2380")), "", false);
-
-        String content = extended(named, PeersFileFormat.DOCKER, Optional.empty());
+        String content = extended(aloneAt("https://a.example.org:2380"), PeersFileFormat.DOCKER, Optional.empty());
 
         assertTrue(content.contains("\nETCD_LISTEN_PEER_URLS=https://0.0.0.0:2380\n"), content);
         assertTrue(content.contains("\nETCD_INITIAL_ADVERTISE_PEER_URLS=https://a.example.org:2380\n"), content);
@@ -122,12 +120,7 @@ final class PeersFileContentTest {
 
     @Test
     void namesEveryPeerUrlOfTheNode() {
-        InitialCluster two = new InitialCluster(
-                State.NEW,
-                "a",
-                List.of(new Entry("a", "http://[fd00::1]:2380"), new Entry("a", "http://127.0.0.2:2380")),
-                "",
-                false);
+        InitialCluster two = aloneAt("http://[fd00::1]:2380", "http://127.0.0.2:2380");
 
         String content = extended(two, PeersFileFormat.FLAGS, Optional.empty());
 
@@ -229,6 +222,11 @@ final class PeersFileContentTest {
     private static InitialCluster withOther(String name, String url) {
         List<Entry> entries = List.of(new Entry("me", "http://10.0.0.1:2380"), new Entry(name, url));
         return new InitialCluster(State.EXISTING, "me", entries, "", false);
+    }
+
+    private static InitialCluster aloneAt(String... urls) {
+        List<Entry> entries = Stream.of(urls).map(url -> new Entry("a", url)).toList();
+        return new InitialCluster(State.NEW, "a", entries, "", false);
     }
 
     private static InitialCluster toForm(String token) {
