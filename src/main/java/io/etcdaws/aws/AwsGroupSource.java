@@ -14,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import software.amazon.awssdk.services.autoscaling.AutoScalingAsyncClient;
@@ -65,7 +63,8 @@ public final class AwsGroupSource implements GroupSource {
         autoScaling.connect(node.region()).thenRun(() -> ec2.connect(node.region()));
         return groups(node)
                 .find()
-                .thenCompose(group -> instances(node).byId(ids(group)).thenApply(found -> withDetails(group, found)))
+                .thenCompose(group ->
+                        instances(node).byId(group.instanceIds()).thenApply(found -> withDetails(group, found)))
                 .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
@@ -73,7 +72,7 @@ public final class AwsGroupSource implements GroupSource {
     public CompletionStage<Group> glance(Node node) {
         return groups(node)
                 .find()
-                .thenApply(group -> withInstances(group, Stream.empty()))
+                .thenApply(group -> group.withInstances(List.of()))
                 .exceptionally(failureOf(GroupSearch.DESCRIBE_GROUPS));
     }
 
@@ -108,30 +107,26 @@ public final class AwsGroupSource implements GroupSource {
 
     /** Whether an earlier answer of EC2 may be reused: only for running instances with an address. */
     private boolean canReuse(Node node, Group known, Group current) {
-        return ids(current).equals(ids(known))
-                && (settings.proxyGroup().isPresent() || ids(current).contains(node.id()))
+        return current.instanceIds().equals(known.instanceIds())
+                && (settings.proxyGroup().isPresent() || current.find(node.id()).isPresent())
                 && known.instances().stream()
                         .allMatch(it -> it.state() == InstanceState.RUNNING
                                 && it.address().isPresent());
     }
 
-    private static Set<InstanceId> ids(Group group) {
-        return group.instances().stream().map(Instance::id).collect(Collectors.toSet());
-    }
-
     /** Adds what EC2 says of the group's instances. */
     private static Group withDetails(Group group, List<Instance> inEc2) {
-        return withInstances(group, group.instances().stream().map(listed -> {
-            Instance it = inEc2.stream()
-                    .filter(other -> other.id().equals(listed.id()))
-                    .findFirst()
-                    .orElse(listed);
-            String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
-            return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone);
-        }));
+        return group.withInstances(group.instances().stream()
+                .map(listed -> withDetails(listed, inEc2))
+                .toList());
     }
 
-    private static Group withInstances(Group group, Stream<Instance> instances) {
-        return new Group(group.name(), group.desiredCapacity(), instances.toList(), group.clusterTag());
+    private static Instance withDetails(Instance listed, List<Instance> inEc2) {
+        Instance it = inEc2.stream()
+                .filter(other -> other.id().equals(listed.id()))
+                .findFirst()
+                .orElse(listed);
+        String zone = it.zone().isEmpty() ? listed.zone() : it.zone();
+        return new Instance(it.id(), listed.lifecycle(), it.state(), it.address(), it.aliases(), zone);
     }
 }

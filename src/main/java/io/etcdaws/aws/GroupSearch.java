@@ -88,7 +88,7 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
         List<Instance> all = new ArrayList<>(group.instances());
         self.filter(it -> !isListed && new LifecycleState(it.lifecycleState()).standing() == Standing.WARM_POOL)
                 .ifPresent(it -> all.add(toInstance(it.instanceId(), it.lifecycleState(), it.availabilityZone())));
-        return new Group(group.name(), group.desiredCapacity(), all, group.clusterTag());
+        return group.withInstances(all);
     }
 
     private CompletionStage<Group> requireNamed(String name) {

@@ -7,7 +7,6 @@ import io.etcdaws.aws.GroupSource.Instances;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Node;
 import java.util.HashMap;
 import java.util.List;
@@ -46,8 +45,10 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
         return describe(idFilter(Stream.concat(ids.stream(), self)))
                 .thenCombine(describe(addressFilters(addresses)), (known, candidates) -> {
                     Map<InstanceId, Instance> byId = new HashMap<>();
-                    ids.forEach(id -> byId.put(
-                            id, withId(known, id).map(Ec2Instance::toInstance).orElse(notFound(id))));
+                    for (InstanceId id : ids) {
+                        Optional<Instance> found = withId(known, id).map(Ec2Instance::toInstance);
+                        byId.put(id, found.orElse(Instance.notFound(id)));
+                    }
                     Optional<String> vpc = withId(known, node.id()).flatMap(Ec2Instance::vpc);
                     Map<Address, Instance> byAddress = new HashMap<>();
                     for (Ec2Instance candidate : candidates) {
@@ -62,10 +63,6 @@ record InstanceSearch(IpFamily family, AwsService<Ec2AsyncClient> ec2, Node node
 
     private static Optional<Ec2Instance> withId(List<Ec2Instance> instances, InstanceId id) {
         return instances.stream().filter(it -> it.id().equals(id)).findFirst();
-    }
-
-    private static Instance notFound(InstanceId id) {
-        return new Instance(id, Optional.empty(), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), "");
     }
 
     private static Map<String, List<String>> idFilter(Stream<InstanceId> ids) {

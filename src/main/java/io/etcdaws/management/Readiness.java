@@ -121,9 +121,7 @@ public final class Readiness implements RoundListener {
 
     /** An at-risk node that only transfers its leadership is not leaving. */
     private static Optional<String> leaving(Observation seen, Optional<Decision> made) {
-        Optional<String> lifecycle = seen.group()
-                .find(seen.self().id())
-                .flatMap(self -> self.lifecycle())
+        Optional<String> lifecycle = seen.lifecycle()
                 .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
                 .map(state -> "lifecycle state " + state);
         Optional<String> notice = seen.continuity()

@@ -20,6 +20,14 @@ public record Group(String name, int desiredCapacity, List<Instance> instances, 
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
     }
 
+    public Group withInstances(List<Instance> others) {
+        return new Group(name, desiredCapacity, others, clusterTag);
+    }
+
+    public Set<InstanceId> instanceIds() {
+        return instances.stream().map(Instance::id).collect(Collectors.toSet());
+    }
+
     public Optional<Instance> find(InstanceId id) {
         for (Instance instance : instances) {
             if (instance.id().equals(id)) {

@@ -24,6 +24,11 @@ public record Instance(
         aliases = Set.copyOf(aliases);
     }
 
+    /** An instance that EC2 does not know. */
+    public static Instance notFound(InstanceId id) {
+        return new Instance(id, Optional.empty(), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), "");
+    }
+
     /** Whether the group expects it and it is not terminated. */
     public boolean expected() {
         return is(Standing.EXPECTED) && !state.terminal();

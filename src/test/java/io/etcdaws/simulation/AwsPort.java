@@ -24,7 +24,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
 record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, InstanceMetadata {
@@ -47,11 +46,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     @Override
     public CompletionStage<Group> glance(Node node) {
-        return call(DESCRIBE, () -> withoutInstances(see(node)), true);
-    }
-
-    private static Group withoutInstances(Group told) {
-        return new Group(told.name(), told.desiredCapacity(), List.of(), told.clusterTag());
+        return call(DESCRIBE, () -> see(node).withInstances(List.of()), true);
     }
 
     private Group see(Node node) {
@@ -72,13 +67,9 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     private static boolean isSame(Group told, Group known, Node node) {
-        return ids(told).equals(ids(known))
+        return told.instanceIds().equals(known.instanceIds())
                 && told.find(node.id()).isPresent()
                 && known.instances().stream().allMatch(instance -> instance.state() == InstanceState.RUNNING);
-    }
-
-    private static Set<InstanceId> ids(Group group) {
-        return group.instances().stream().map(Instance::id).collect(Collectors.toSet());
     }
 
     @Override
@@ -89,7 +80,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     private Instances find(Set<InstanceId> ids, Set<Address> addresses) {
         Map<InstanceId, Instance> byId = new HashMap<>();
         for (InstanceId id : new TreeSet<>(ids)) {
-            byId.put(id, world.aws.machine(id).map(this::describe).orElseGet(() -> unknown(id)));
+            byId.put(id, world.aws.machine(id).map(this::describe).orElseGet(() -> Instance.notFound(id)));
         }
         Map<Address, Instance> byAddress = new HashMap<>();
         for (Address address : new TreeSet<>(addresses)) {
@@ -102,11 +93,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     private Instance describe(SimulatedInstance machine) {
         boolean forgotten = machine.state == InstanceState.TERMINATED && world.plan.has(Option.EC2_FORGETS);
         boolean missed = world.calls.awsLag > 0 && world.random.nextInt(100) < 5;
-        return forgotten || missed ? unknown(machine.id) : AwsModel.instance(machine, Optional.empty());
-    }
-
-    private static Instance unknown(InstanceId id) {
-        return new Instance(id, Optional.empty(), InstanceState.NOT_FOUND, Optional.empty(), Set.of(), "");
+        return forgotten || missed ? Instance.notFound(machine.id) : AwsModel.instance(machine, Optional.empty());
     }
 
     @Override
