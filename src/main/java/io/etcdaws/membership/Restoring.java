@@ -257,13 +257,30 @@ public final class Restoring {
     }
 
     /** Whether the group's tag says that this node restores that cluster. */
-    public static boolean isUnderWayHere(ClusterId restored, Observation observation) {
+    private static boolean isUnderWayHere(ClusterId restored, Observation observation) {
         return observation
                 .tag()
                 .filter(tag -> tag.names(restored))
                 .flatMap(ClusterTag::restore)
                 .filter(restore -> observation.isSelf(restore.on()))
                 .isPresent();
+    }
+
+    /**
+     * Whether an interrupted run has put that data in place. Another node may have completed the group's tag since.
+     *
+     * @param moved whether this node's disk shows that prepared data was moved
+     */
+    public static boolean isPlaced(ClusterId own, boolean moved, Observation observation) {
+        boolean tagged = observation.tag().filter(tag -> tag.names(own)).isPresent();
+        return isUnderWayHere(own, observation) || (tagged && moved && servesHere(own, observation));
+    }
+
+    /** Whether this node's etcd serves that cluster with quorum. */
+    public static boolean servesHere(ClusterId restored, Observation observation) {
+        return observation.ownEtcd() instanceof PeerState.Serving here
+                && here.cluster().equals(restored)
+                && here.healthy();
     }
 
     /**

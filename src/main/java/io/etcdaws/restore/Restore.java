@@ -89,7 +89,7 @@ public final class Restore {
         data.requireOwner();
         Observation seen = site.look();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-        Optional<ClusterId> placed = own.filter(id -> isPlaced(id, seen));
+        Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, data.isPlaced(), seen));
         Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.mayResume(id, seen));
         try {
             boolean underWay = placed.isPresent() || prepared.isPresent();
@@ -118,12 +118,6 @@ public final class Restore {
             data.deleteFetched();
             lock.release();
         }
-    }
-
-    /** Whether an interrupted run has put that data in place. Another node may have completed the group's tag since. */
-    private boolean isPlaced(ClusterId own, Observation seen) {
-        boolean tagged = seen.group().clusterTag().filter(tag -> tag.names(own)).isPresent();
-        return Restoring.isUnderWayHere(own, seen) || (tagged && data.isPlaced() && serves(own, seen));
     }
 
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
@@ -314,7 +308,7 @@ public final class Restore {
         Instant began = site.now();
         boolean reminded = false;
         Observation seen = site.look();
-        while (!serves(restored, seen)) {
+        while (!Restoring.servesHere(restored, seen)) {
             if (!reminded && site.now().isAfter(began.plus(TIME_TO_START))) {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
@@ -336,12 +330,6 @@ public final class Restore {
         } catch (CommandFailed | IOException e) {
             site.say("No first snapshot was saved: " + e.getMessage());
         }
-    }
-
-    private static boolean serves(ClusterId restored, Observation seen) {
-        return seen.peers().get(seen.self().address()) instanceof Serving here
-                && here.cluster().equals(restored)
-                && here.healthy();
     }
 
     private void pause(Instant deadline, String why) throws CommandFailed {

@@ -5,7 +5,6 @@ import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Restoring;
 import io.etcdaws.membership.Restoring.Start;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
@@ -106,7 +105,7 @@ final class RestoreCommand {
     private void begin(Observation seen) {
         DataDisk data = machine.data;
         Optional<Refuse> refusal = Restoring.mayBegin(seen, replace);
-        if (data != null && isPlaced(data, seen)) {
+        if (data != null && Restoring.isPlaced(data.cluster, machine.placed, seen)) {
             observe(this::finish);
         } else if (machine.prepared != null && Restoring.mayResume(machine.prepared.cluster, seen)) {
             place();
@@ -201,21 +200,9 @@ final class RestoreCommand {
         world.startEtcdLater(machine);
     }
 
-    private boolean isPlaced(DataDisk data, Observation seen) {
-        boolean tagged =
-                seen.group().clusterTag().filter(tag -> tag.names(data.cluster)).isPresent();
-        return Restoring.isUnderWayHere(data.cluster, seen) || (tagged && machine.placed && serves(data, seen));
-    }
-
-    private boolean serves(DataDisk data, Observation seen) {
-        return seen.peers().get(machine.address) instanceof Serving here
-                && here.cluster().equals(data.cluster)
-                && here.healthy();
-    }
-
     private void finish(Observation seen) {
         DataDisk data = machine.data;
-        if (data != null && serves(data, seen)) {
+        if (data != null && Restoring.servesHere(data.cluster, seen)) {
             write(Restoring.tag(data.cluster, seen, false).served(data.cluster));
             machine.placed = false;
             end("is done");
