@@ -8,14 +8,18 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** Watches the instance metadata for termination notices. A failed reading is repeated at the next interval. */
-public final class NoticeWatcher extends AbstractBehavior<NoticeWatcher.Command> {
+public record NoticeWatcher(
+        ActorContext<Command> context,
+        TimerScheduler<Command> timers,
+        InstanceMetadata metadata,
+        Duration interval,
+        ActorRef<Event> subscriber,
+        RandomGenerator random) {
     public sealed interface Command {}
 
     public sealed interface Event {
@@ -50,73 +54,46 @@ public final class NoticeWatcher extends AbstractBehavior<NoticeWatcher.Command>
     /** Spreads the readings of the nodes. */
     private static final double JITTER = 0.1;
 
-    private final TimerScheduler<Command> timers;
-    private final InstanceMetadata metadata;
-    private final Duration interval;
-    private final ActorRef<Event> subscriber;
-    private final RandomGenerator random;
-    private Optional<Event> told = Optional.empty();
-
-    private NoticeWatcher(
-            ActorContext<Command> context,
-            TimerScheduler<Command> timers,
-            InstanceMetadata metadata,
-            Duration interval,
-            ActorRef<Event> subscriber,
-            RandomGenerator random) {
-        super(context);
-        this.timers = timers;
-        this.metadata = metadata;
-        this.interval = interval;
-        this.subscriber = subscriber;
-        this.random = random;
-    }
-
     /** Reads at once, and then after each interval, give or take a tenth. */
     public static Behavior<Command> create(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             NoticeWatcher watcher = new NoticeWatcher(context, timers, metadata, interval, subscriber, random);
             watcher.look();
-            return watcher;
+            return watcher.watching(Optional.empty());
         }));
     }
 
-    @Override
-    public Receive<Command> createReceive() {
-        return newReceiveBuilder()
+    /** Watches for an event that differs from the one that the subscriber was told. */
+    private Behavior<Command> watching(Optional<Event> told) {
+        return Behaviors.receive(Command.class)
                 .onMessage(Look.class, look -> look())
-                .onMessage(Seen.class, this::onSeen)
-                .onMessage(Forget.class, this::onForget)
+                .onMessage(Seen.class, seen -> onSeen(seen.event(), told))
+                .onMessage(Forget.class, forget -> watching(Optional.empty()))
                 .build();
     }
 
     private Behavior<Command> look() {
         CompletionStage<Event> reading = metadata.notice().thenApply(Noticed::new);
-        getContext().pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
-        return this;
+        context.pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
+        return Behaviors.same();
     }
 
     private static Event unknown(Throwable failure) {
         return new NoticesUnknown(AwsFailure.unwrap(failure).getMessage());
     }
 
-    private Behavior<Command> onSeen(Seen seen) {
-        if (!told.equals(Optional.of(seen.event()))) {
-            subscriber.tell(seen.event());
-            told = Optional.of(seen.event());
+    private Behavior<Command> onSeen(Event event, Optional<Event> told) {
+        boolean isNews = !told.equals(Optional.of(event));
+        if (isNews) {
+            subscriber.tell(event);
             timers.cancel(Forget.class);
-            if (seen.event() instanceof NoticesUnknown) {
+            if (event instanceof NoticesUnknown) {
                 timers.startSingleTimer(Forget.class, new Forget(), REMINDER);
             }
         }
         double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
         timers.startSingleTimer(Look.class, new Look(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
-        return this;
-    }
-
-    private Behavior<Command> onForget(Forget forget) {
-        told = Optional.empty();
-        return this;
+        return isNews ? watching(Optional.of(event)) : Behaviors.same();
     }
 }
