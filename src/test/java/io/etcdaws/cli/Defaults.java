@@ -37,7 +37,7 @@ public final class Defaults<R extends Record> {
         this.values = values;
     }
 
-    private static <R extends Record> Defaults<R> of(R settings) {
+    public static <R extends Record> Defaults<R> of(R settings) {
         List<RecordComponent> parts = List.of(settings.getClass().getRecordComponents());
         List<String> names = parts.stream().map(RecordComponent::getName).toList();
         Object[] values = parts.stream()

@@ -2,6 +2,7 @@ package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.PeerUrl;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,11 +30,7 @@ abstract class CalibratedEtcd implements AutoCloseable {
     abstract void wipe(int node);
 
     /** Changes the members through a node. Returns {@code done}, {@code hangs}, or etcd's refusal. */
-    abstract String add(int via, int node, boolean learner);
-
-    abstract String remove(int via, int node);
-
-    abstract String promote(int via, int node);
+    abstract String change(int via, MembershipChange change);
 
     /** Writes a key: {@code done} or {@code fails}. */
     abstract String write(int via);
@@ -51,7 +48,19 @@ abstract class CalibratedEtcd implements AutoCloseable {
     @Override
     public void close() {}
 
-    Member member(int via, int node) {
+    String add(int via, int node, boolean learner) {
+        return change(via, new MembershipChange.Add(peer(node), learner));
+    }
+
+    String remove(int via, int node) {
+        return change(via, new MembershipChange.Remove(member(via, node)));
+    }
+
+    String promote(int via, int node) {
+        return change(via, new MembershipChange.Promote(member(via, node)));
+    }
+
+    private Member member(int via, int node) {
         return members(via).stream()
                 .filter(it -> it.isAt(address(node)))
                 .findFirst()

@@ -21,7 +21,11 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
             return false;
         }
         machine.peersFile = text;
-        world.wrote(program, text);
+        world.note(machine.id.value(), "writes " + text.replace("\n", " | "));
+        world.each(invariant -> invariant.wrote(program, text));
+        if (!world.plan.decidesStarts()) {
+            world.startEtcdLater(machine);
+        }
         program.countCall();
         return true;
     }
@@ -105,7 +109,9 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         if (program.machine.etcd != null || !program.countCall()) {
             throw new IOException("an etcd has it open");
         }
-        world.setAside(program);
+        world.note(program.machine.id.value(), "sets the old data aside");
+        world.each(invariant -> invariant.setsAside(program.machine));
+        program.machine.data = null;
         return "member.old";
     }
 }

@@ -82,7 +82,11 @@ final class EtcdPort implements EtcdClient {
     public CompletionStage<List<Member>> change(Endpoint via, MembershipChange asked) {
         // The checks use etcd's view of the member, not the program's.
         MembershipChange change = asked instanceof Remove remove ? new Remove(listed(via, remove.member())) : asked;
-        InFlight flight = world.sent(program, change, world.resolve(via.address()));
+        InFlight flight = new InFlight(program, change, world.resolve(via.address()), world.time.now());
+        world.note(program.machine.id.value(), "sends: " + change + " via " + flight.via());
+        world.inFlight.add(flight);
+        world.each(invariant -> invariant.sent(flight));
+        world.changed();
         long until = answeredUntil();
         return this.<List<Member>>ask(via, member -> world.api.change(member, change, Optional.of(flight), until))
                 .whenComplete((list, failure) -> world.inFlight.remove(flight));

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.Samples;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterTag;
@@ -69,6 +70,9 @@ final class Exploration {
     private static final Instant LONG_AGO = NOW.minus(Duration.ofMinutes(30));
     private static final Policy POLICY = Samples.policy(Policy.Role.MEMBER, true);
 
+    private static final Continuity FIRST_ROUND = Samples.firstRound(Optional.empty());
+    private static final Continuity SETTLED =
+            Defaults.of(FIRST_ROUND).with("settled", true).build();
     private static final int INSTANCES = 3;
 
     /** The step that led to a state, for failure messages. */
@@ -265,18 +269,7 @@ final class Exploration {
                 node.file().isPresent() ? PeersFileState.CURRENT : PeersFileState.MISSING,
                 peers,
                 sightings,
-                new Continuity(
-                        node.settled(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        NOW,
-                        Map.of(),
-                        Map.of(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false,
-                        false,
-                        false));
+                node.settled() ? SETTLED : FIRST_ROUND);
     }
 
     private static Sighting sighting(CoarseWorld world, Member member) {
@@ -350,8 +343,7 @@ final class Exploration {
     /** Checks a final state: the group must have converged, unless it needs an operator. */
     private void checkRest(CoarseWorld world) {
         atRest++;
-        boolean done = world.clusters().keySet().stream().anyMatch(id -> hasConverged(world, id));
-        if (done) {
+        if (world.clusters().keySet().stream().anyMatch(id -> hasConverged(world, id))) {
             return;
         }
         if (!dataAreLost(world) && !listIsVoid(world)) {

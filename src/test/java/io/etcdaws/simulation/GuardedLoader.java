@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -49,41 +50,30 @@ final class GuardedLoader extends ClassLoader {
     }
 
     private static byte[] guarded(String owner, byte[] original) {
-        List<Guard> guards = Arrays.stream(Guard.values())
+        Map<String, Guard> guards = Arrays.stream(Guard.values())
                 .filter(guard -> guard.owner.equals(owner))
-                .toList();
+                .collect(Collectors.toMap(guard -> guard.method, guard -> guard));
         if (guards.isEmpty()) {
             return original;
         }
         ClassReader reader = new ClassReader(original);
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
-        reader.accept(new GuardedClass(writer, guards), 0);
+        ClassVisitor instrumenter = new ClassVisitor(Opcodes.ASM9, writer) {
+            @Override
+            public MethodVisitor visitMethod(
+                    int access,
+                    String name,
+                    String descriptor,
+                    @Nullable String signature,
+                    String @Nullable [] exceptions) {
+                MethodVisitor method = super.visitMethod(access, name, descriptor, signature, exceptions);
+                Guard guard = guards.get(name);
+                String answer = descriptor.substring(descriptor.indexOf(')') + 1);
+                return guard == null ? method : new GuardedMethod(method, guard, answer);
+            }
+        };
+        reader.accept(instrumenter, 0);
         return writer.toByteArray();
-    }
-
-    private static final class GuardedClass extends ClassVisitor {
-        private final List<Guard> guards;
-
-        private GuardedClass(ClassVisitor next, List<Guard> guards) {
-            super(Opcodes.ASM9, next);
-            this.guards = guards;
-        }
-
-        @Override
-        public MethodVisitor visitMethod(
-                int access,
-                String name,
-                String descriptor,
-                @Nullable String signature,
-                String @Nullable [] exceptions) {
-            MethodVisitor method = super.visitMethod(access, name, descriptor, signature, exceptions);
-            return guards.stream()
-                    .filter(guard -> guard.method.equals(name))
-                    .findFirst()
-                    .<MethodVisitor>map(guard ->
-                            new GuardedMethod(method, guard, descriptor.substring(descriptor.indexOf(')') + 1)))
-                    .orElse(method);
-        }
     }
 
     private static final class GuardedMethod extends MethodVisitor {

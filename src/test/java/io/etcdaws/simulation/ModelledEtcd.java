@@ -67,21 +67,7 @@ final class ModelledEtcd extends CalibratedEtcd implements EtcdModel.Watcher {
     }
 
     @Override
-    String add(int via, int node, boolean learner) {
-        return changed(via, new MembershipChange.Add(peer(node), learner));
-    }
-
-    @Override
-    String remove(int via, int node) {
-        return changed(via, new MembershipChange.Remove(member(via, node)));
-    }
-
-    @Override
-    String promote(int via, int node) {
-        return changed(via, new MembershipChange.Promote(member(via, node)));
-    }
-
-    private String changed(int via, MembershipChange change) {
+    String change(int via, MembershipChange change) {
         CompletableFuture<List<Member>> answer = api.change(running(via), change, Optional.empty(), time.now() + 8_000);
         pass(8_000);
         if (!answer.isDone()) {

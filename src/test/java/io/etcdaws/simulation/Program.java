@@ -14,7 +14,6 @@ import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
-import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
@@ -56,9 +55,9 @@ final class Program {
     static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(90);
     static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(40);
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
-    static final Path FILE = Path.of("/etc/sysconfig/etcd-peers");
+
     private static final PeersFileSettings FILE_SETTINGS = Defaults.PEERS_FILE
-            .with("path", FILE)
+            .with("path", Path.of("/etc/sysconfig/etcd-peers"))
             .with("dataDirectory", Optional.of(Path.of("/var/lib/etcd")))
             .build();
     private static final AwsSettings AWS_SETTINGS = Defaults.AWS
@@ -103,13 +102,11 @@ final class Program {
         this.random = new SplittableRandom(world.random.nextLong());
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
-        this.actor = world.actors.start(reconciler(outcome), process);
+        Behavior<Reconciler.Command> reconciler =
+                Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
+        this.actor = world.actors.start(reconciler, process);
         CompletionStage<RunResult> end = outcome;
         end.whenComplete(this::ended);
-    }
-
-    private Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> outcome) {
-        return Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
     }
 
     private Reconciler.Services services(ActorContext<Reconciler.Command> context) {
@@ -326,9 +323,6 @@ final class Program {
                 settledBefore = round.settled();
             }
         }
-
-        @Override
-        public void changed(Audit audit) {}
     }
 
     Optional<Decision> decision() {

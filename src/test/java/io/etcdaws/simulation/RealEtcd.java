@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.PeerUrl;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,22 +83,15 @@ final class RealEtcd extends CalibratedEtcd {
     }
 
     @Override
-    String add(int via, int node, boolean learner) {
+    String change(int via, MembershipChange change) {
+        if (!(change instanceof MembershipChange.Add add)) {
+            return changed(via, change.kind() + " " + change.changedMember().orElseThrow());
+        }
         // etcd derives the member id from the time in seconds, and refuses a repeated id with a different message.
         Awaitility.await().until(() -> Instant.now().getEpochSecond() > lastAddSecond);
-        String answer = changed(via, "add n" + node + " --peer-urls=" + peer(node) + " --learner=" + learner);
+        String answer = changed(via, "add new --peer-urls=" + add.peerUrl() + " --learner=" + add.learner());
         lastAddSecond = Instant.now().getEpochSecond();
         return answer;
-    }
-
-    @Override
-    String remove(int via, int node) {
-        return changed(via, "remove " + member(via, node).id());
-    }
-
-    @Override
-    String promote(int via, int node) {
-        return changed(via, "promote " + member(via, node).id());
     }
 
     private String changed(int via, String command) {

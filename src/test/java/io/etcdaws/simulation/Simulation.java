@@ -7,7 +7,6 @@ import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.reconcile.ExitCode;
@@ -418,15 +417,6 @@ final class Simulation implements EtcdModel.Watcher {
         disturbed();
     }
 
-    InFlight sent(Program program, MembershipChange change, Address via) {
-        InFlight flight = new InFlight(program, change, via, time.now());
-        note(program.machine.id.value(), "sends: " + change + " via " + via);
-        inFlight.add(flight);
-        each(invariant -> invariant.sent(flight));
-        changed();
-        return flight;
-    }
-
     /** The program stops a machine's etcd, and the service manager restarts it. */
     void endEtcd(SimulatedInstance machine) {
         Optional.ofNullable(machine.etcd).ifPresent(process -> {
@@ -435,20 +425,6 @@ final class Simulation implements EtcdModel.Watcher {
             etcd.kill(process);
             startEtcdLater(machine);
         });
-    }
-
-    void setAside(Program program) {
-        note(program.machine.id.value(), "sets the old data aside");
-        each(invariant -> invariant.setsAside(program.machine));
-        program.machine.data = null;
-    }
-
-    void wrote(Program program, String text) {
-        note(program.machine.id.value(), "writes " + text.replace("\n", " | "));
-        each(invariant -> invariant.wrote(program, text));
-        if (!plan.decidesStarts()) {
-            startEtcdLater(program.machine);
-        }
     }
 
     @Override
