@@ -19,7 +19,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class VirtualActors implements AutoCloseable {
     private static final String CONFIG = """
             pekko {
-              loggers = []
+              # The only logger that is no actor. Pekko would wait for any other one to start, in real time.
+              loggers = ["org.apache.pekko.event.Logging$StandardOutLogger"]
               use-slf4j = off
               loglevel = OFF
               stdout-loglevel = OFF
@@ -54,7 +55,6 @@ final class VirtualActors implements AutoCloseable {
                         .withClassloader(loader)
                         .withConfig(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load(loader))));
         time = ((VirtualScheduler) Adapter.toClassic(system).scheduler()).time;
-        time.begin();
         time.drain();
     }
 

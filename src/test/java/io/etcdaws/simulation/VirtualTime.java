@@ -4,9 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.apache.pekko.actor.Cancellable;
 
 /**
@@ -27,8 +24,6 @@ final class VirtualTime {
 
     private final Queue<Task> ready = new ArrayDeque<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>(IN_ORDER);
-    private final ExecutorService forStart = Executors.newSingleThreadExecutor();
-    private volatile boolean begun;
     private Stoppable running = WORLD;
     private long now;
     private long numbers;
@@ -94,13 +89,9 @@ final class VirtualTime {
         return event;
     }
 
-    /** Queues an action for the current process. Before {@link #begin}, the action runs on a separate thread. */
+    /** Queues an action for the current process. */
     void execute(Runnable action) {
-        if (begun) {
-            ready.add(new Task(running, action));
-        } else {
-            forStart.execute(action);
-        }
+        ready.add(new Task(running, action));
     }
 
     /** Runs an action in a process, now or when the process resumes. */
@@ -128,16 +119,6 @@ final class VirtualTime {
         whose.stopped = false;
         whose.held.forEach(action -> ready.add(new Task(whose, action)));
         whose.held.clear();
-    }
-
-    /**
-     * Switches to a single thread. An actor system needs a second one during startup, when it waits for its own actors.
-     */
-    void begin() {
-        CompletableFuture.runAsync(() -> begun = true, forStart).join();
-        // Waits for the tasks that were queued just before the switch.
-        CompletableFuture.runAsync(() -> {}, forStart).join();
-        forStart.shutdown();
     }
 
     /** Runs all ready tasks. */
