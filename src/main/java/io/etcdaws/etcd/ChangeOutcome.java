@@ -19,6 +19,11 @@ public sealed interface ChangeOutcome {
     /** What happened, for people. */
     String detail();
 
+    /** Whether a retry fails until somebody changes something. */
+    default boolean permanent() {
+        return false;
+    }
+
     /**
      * The change is in effect, made by this call or by somebody else.
      *
@@ -39,7 +44,6 @@ public sealed interface ChangeOutcome {
      * The change was not made, and will not happen by itself.
      *
      * @param detail who refused it and why
-     * @param permanent whether a retry fails until somebody changes something
      */
     record Refused(String detail, boolean permanent) implements ChangeOutcome {
         @Override

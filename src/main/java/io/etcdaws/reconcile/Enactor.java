@@ -286,15 +286,14 @@ final class Enactor implements Visitor<Behavior<Command>> {
                 yield rounds.waitBrieflyFor("the result of the change");
             }
             case LOCKED -> {
-                String change = ((ChangeOutcome.Locked) outcome).holder() + " to finish its membership change";
-                run.narrator().logObstacle("waiting for " + change, run.now());
-                yield rounds.waitBrieflyFor(change);
+                run.narrator().logObstacle(outcome.detail() + "; waiting until it has finished", run.now());
+                yield rounds.waitBrieflyFor("the membership lock: " + outcome.detail());
             }
-            case REFUSED -> onRefused((ChangeOutcome.Refused) outcome);
+            case REFUSED -> onRefused(outcome);
         };
     }
 
-    private Behavior<Command> onRefused(ChangeOutcome.Refused refused) {
+    private Behavior<Command> onRefused(ChangeOutcome refused) {
         refusals++;
         boolean mayRetry = run.isPeriodic() || refusals < run.settings().refusals();
         if (refused.permanent() || !mayRetry) {
