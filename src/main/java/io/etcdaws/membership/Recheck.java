@@ -1,11 +1,9 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.PeerState.Serving;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,17 +33,14 @@ public record Recheck(Optional<Group> group, Map<Address, Serving> healthy) {
                 healthy.put(address, serving);
             }
         });
+        Serving own = healthy.get(seen.self().address());
         boolean allowed = decided instanceof Decision.Converged
                 && round % ROUNDS_BETWEEN_FULL_PROBES != 0
                 && healthy.size() > 1
-                && healthy.containsKey(seen.self().address())
-                && agreeOnMembers(healthy.values());
+                && own != null
+                // Only this node's member is asked for its list again, so that list must be everybody's.
+                && healthy.values().stream().allMatch(peer -> ClusterFinder.sameMembers(peer.members(), own.members()));
         return allowed ? new Recheck(Optional.of(seen.group()), healthy) : NONE;
-    }
-
-    /** Only this node's member is asked for its list again, so that list must be everybody's. */
-    private static boolean agreeOnMembers(Collection<Serving> peers) {
-        return peers.stream().map(peer -> Set.copyOf(peer.members())).distinct().count() == 1;
     }
 
     /** The last state of a peer, if its status is enough in this round. */
