@@ -90,12 +90,12 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         return this;
     }
 
-    /** Only now and then, because etcd's metrics are long. */
+    /** For the web page. Reads only this node's quota, and not in every round, because etcd's metrics are long. */
     private void reportQuota(Observation seen) {
         boolean serves = seen.peers().get(seen.self().address()) instanceof Serving;
         if (serves && !seen.now().isBefore(nextQuota)) {
             nextQuota = seen.now().plus(interval);
-            defragmenter.quota(seen).thenAccept(quota);
+            defragmenter.quotaAt(seen.self().address()).thenAccept(quota);
         }
     }
 

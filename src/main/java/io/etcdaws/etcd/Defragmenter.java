@@ -45,7 +45,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
         return smallest;
     }
 
-    private CompletionStage<OptionalLong> quotaAt(Address address) {
+    CompletionStage<OptionalLong> quotaAt(Address address) {
         return client.metrics(endpoints.apply(address))
                 .handle((metrics, failure) -> failure == null ? metrics.quota() : OptionalLong.empty());
     }
