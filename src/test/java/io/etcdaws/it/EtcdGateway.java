@@ -76,6 +76,11 @@ final class EtcdGateway {
                 .join();
     }
 
+    /** The last round that a node has finished; empty if there is none, or if the node does not answer. */
+    static Optional<JsonObject> lastRound(LabNode node) {
+        return management(node, "/status").flatMap(EtcdGateway::read).map(status -> status.getAsJsonObject("round"));
+    }
+
     /** The gateway requires keys and values in Base64. */
     static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));

@@ -10,9 +10,11 @@ import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Outage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -24,8 +26,9 @@ import org.junit.jupiter.api.Test;
 class FaultIT extends SharedGroupTest {
     private static final int SEED = number("SOAK_SEED", 1);
     private static final int FAULTS_IN_A_ROW = 5;
-    private static final Duration BRIEF_FAULT = Duration.ofSeconds(3);
-    private static final Duration LONG_FAULT = Duration.ofSeconds(9);
+
+    /** After this time, a round would remove a member that is really gone: one interval, and remove-after. */
+    private static final Duration TIME_TO_REMOVE = Duration.ofSeconds(6);
 
     private static int number(String variable, int otherwise) {
         String value = System.getenv(variable);
@@ -74,19 +77,20 @@ class FaultIT extends SharedGroupTest {
     }
 
     @Test
-    void eachFaultAlone() throws InterruptedException {
+    void eachFaultAlone() {
         LiveGroup live = live();
         FaultInjector faults = new FaultInjector(live, new Random(SEED));
         for (Fault fault : Fault.values()) {
             int before = transitions().size();
             live.writer().forgetSilence();
-            faults.inject(fault, live.leader());
+            LabNode victim = live.leader();
+            faults.inject(fault, victim);
             switch (fault.lasts()) {
                 case FOR_GOOD ->
                     Awaitility.await("a change after " + fault)
                             .until(() -> transitions().size() > before);
-                case BRIEFLY -> Thread.sleep(BRIEF_FAULT.toMillis());
-                case LONG -> Thread.sleep(LONG_FAULT.toMillis());
+                case BRIEFLY -> awaitScans(live.running().size());
+                case LONG -> awaitRoundAfter(Instant.now().plus(TIME_TO_REMOVE), victim);
             }
             faults.converge();
             List<Transition> changes =
@@ -98,6 +102,24 @@ class FaultIT extends SharedGroupTest {
                 assertTrue(silence.toSeconds() < 5, () -> fault + ": no write was acknowledged for " + silence);
             }
         }
+    }
+
+    /** Waits until AWS has been asked for the group this many more times. Each round begins with that call. */
+    private void awaitScans(int more) {
+        LongSupplier scans = () -> live().aws().requests().get("DescribeAutoScalingGroups");
+        long before = scans.getAsLong();
+        Awaitility.await("new rounds").until(() -> scans.getAsLong() >= before + more);
+    }
+
+    /** Waits until another node than the victim has finished a round that began after this time. */
+    private void awaitRoundAfter(Instant time, LabNode victim) {
+        Awaitility.await("a round after " + time)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> live().running().stream()
+                        .filter(node -> node != victim)
+                        .flatMap(node -> EtcdGateway.lastRound(node).stream())
+                        .anyMatch(round -> Instant.parse(round.get("startedAt").getAsString())
+                                .isAfter(time)));
     }
 
     @Test
