@@ -466,10 +466,11 @@ class PeriodicTest(SecureNodes):
         node.run(*again, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")
         self.assertNotIn("ETCD_SNAPSHOT_COUNT", node.run("cat", "/etc/etcd-aws/etcd.env", "/etc/etcd-aws/setup.options"))
 
-    def test_2_theAlarmMetricsShowAHealthyCluster(self) -> None:
+    def test_2_theAlarmMetricsShowAHealthyClusterAndPrometheusAcceptsAllMetrics(self) -> None:
         well = r"Ready 1\nHasLeader 1\nConverged 1\nBackedUp 0\nCertificateDays 3\d\d\nDatabaseUsed \d+\n"
         for node in self.nodes:
             wait_until(lambda: re.fullmatch(well, node.run("/opt/etcd-aws/etcd-aws-metrics", "--print")), f"all is well on {node.instance}")
+        run(os.environ["PROMTOOL"], "check", "metrics", text=self.nodes[0].run("curl", "-fsS", "http://127.0.0.1:2378/metrics"))
 
     def test_2_aProxyGetsTheEndpointsOfTheMembersAndAGateway(self) -> None:
         (proxy,) = self.cloud.boot(self.cloud.aws.launch(f"outsider {SUBNET}.250"))
