@@ -433,7 +433,7 @@ class PeriodicTest(SecureNodes):
         newer = self.cloud.work / "newer.deb"
         run("sh", "-ec", f"cd {newer.parent}; dpkg-deb -R {DEB} newer; sed -i '/^Version/s/$/.1/' newer/DEBIAN/control; dpkg-deb -Znone -b newer {newer}")
         self.install_package(node, newer)
-        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", periodic), "the periodic mode has restarted")
+        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", periodic), "periodic mode has restarted")
         self.await_archive(node)
         node.run("apt-get", "-y", "remove", "etcd-aws")
         self.assertEqual("0", self.main_pid(node, "etcd-aws"))
@@ -460,7 +460,7 @@ class PeriodicTest(SecureNodes):
         etcd = self.main_pid(node, "etcd")
         said = node.run(*again, "--set", "ETCD_AWS_LOG_LEVEL=debug", "--etcd-set", "ETCD_SNAPSHOT_COUNT=1000")
         self.assertIn("changed the settings of etcd", said)
-        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", before), "the periodic mode has restarted")
+        wait_until(lambda: self.main_pid(node, "etcd-aws") not in ("0", before), "periodic mode has restarted")
         self.assertEqual(etcd, self.main_pid(node, "etcd"))
         self.assertIn("nothing to change", node.run(*again, "--set", "ETCD_AWS_LOG_LEVEL=debug", "--etcd-set", "ETCD_SNAPSHOT_COUNT=1000"))
         node.run(*again, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")

@@ -35,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors of a run from the settings. */
 record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
-    /** A command looks once, with new connections. On a busy machine, they take seconds. */
+    /** A command observes once, with new connections. On a busy machine, they take seconds. */
     private static final int PATIENCE_OF_COMMANDS = 4;
 
     /** Spreads the rounds of the nodes. */

@@ -29,7 +29,7 @@ enum Option {
             "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z."),
     REPLACE("Replace a cluster that serves. Everything written after the snapshot is lost."),
     YES("Do not ask for confirmation."),
-    IF_UPGRADING("Only if etcd on this node is newer than on another one."),
+    IF_UPGRADING("Save only during an upgrade, when this node runs a newer etcd than another member."),
     UPGRADE_TO("VERSION", EtcdVersion.class, "Also check if etcd can be upgraded to this version, such as 3.6.");
 
     private final String label;

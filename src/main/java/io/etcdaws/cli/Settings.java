@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
 /**
  * All settings, checked. {@code application.conf} explains them.
  *
- * @param watchInterval the pause between two looks at the notices in the instance metadata
+ * @param watchInterval the pause between two reads of the notices in the instance metadata
  * @param snapshots where snapshots are kept
  * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings

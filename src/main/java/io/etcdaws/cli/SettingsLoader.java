@@ -47,7 +47,7 @@ record SettingsLoader(SettingsReader reader) {
         DataDirectoryPart dataDirectory = new DataDirectoryPart(
                 reader.path("etcd.data-dir"), reader.isGiven("etcd.data-dir"), reader.optionalPath("etcd.wal-dir"));
         Policy policy = policy(etcd, invocation);
-        requireYoungAnswers(policy);
+        requireShortScanAge(policy);
         return new Settings(
                 policy,
                 peersFile(etcd, dataDirectory),
@@ -92,8 +92,8 @@ record SettingsLoader(SettingsReader reader) {
                 invocation.usesPeriodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
-    /** A reused answer must not confirm itself. */
-    private void requireYoungAnswers(Policy policy) {
+    /** A cached answer must not count as a second confirmation. */
+    private void requireShortScanAge(Policy policy) {
         if (reader.duration("aws.scan-max-age").compareTo(policy.confirmAfter()) >= 0) {
             throw reader.invalid("aws.scan-max-age", "shorter than membership.confirm-after");
         }

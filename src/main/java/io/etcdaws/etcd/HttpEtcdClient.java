@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Talks to etcd 2.3 to 3.6 over HTTP, through the JSON gateway of the v3 API or the v2 API. Thread-safe.
+ * Talks to etcd over HTTP, through the JSON gateway of the v3 API or the v2 API. Thread-safe.
  *
  * <p>Read requests reuse connections; changes use new ones.
  */

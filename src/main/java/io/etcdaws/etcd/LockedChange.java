@@ -39,21 +39,8 @@ import org.slf4j.LoggerFactory;
  * Makes one change of the membership. It never blocks and measures time only with its context, so that the simulator
  * can run it.
  *
- * <ol>
- *   <li>Find a healthy member to send the change through, except the one to be removed. A member that does not answer
- *   could carry out the request much later.
- *   <li>Take the lock, a key in etcd that expires by itself. It only reduces races, because etcd cannot make a
- *   membership change depend on a key. Etcd refuses it if its database is full; then only changes are made that need none.
- *   <li>Read the member list. If it already shows the change, the work is done. If it differs from the decision's list,
- *   stop.
- *   <li>If the member to be removed may only be cut off from this node, ask the leader whether it hears from it.
- *   <li>If the leader is to be removed, transfer the leadership first.
- *   <li>Probe all voters again ({@link QuorumCheck}), because etcd's own check does not notice frozen members.
- *   <li>Make the change, unless the probe or the lock is too old: this process may have been paused.
- *   <li>Unless etcd confirmed or refused it, wait longer than an election and read the list from another member. A call
- *   that timed out may still have worked.
- *   <li>Release the lock.
- * </ol>
+ * <p>ARCHITECTURE.md lists the steps. The lock only reduces races, because etcd cannot make a membership change depend on a
+ * key. So the voters are probed again ({@link QuorumCheck}), and nothing is sent if this process was paused since.
  */
 final class LockedChange extends ChangeAttempt {
     private static final Logger log = LoggerFactory.getLogger(LockedChange.class);
@@ -101,6 +88,7 @@ final class LockedChange extends ChangeAttempt {
         log.debug("membership change: {}", step);
     }
 
+    /** Finds a member that answers, except the one to be removed. A silent one could carry out the request much later. */
     private CompletionStage<ChangeOutcome> findRoute(int next, Optional<Endpoint> removed, String skipped) {
         if (next == via.size()) {
             return removed.isPresent() && basis.voters().size() == 1
@@ -299,6 +287,7 @@ final class LockedChange extends ChangeAttempt {
         };
     }
 
+    /** A call that timed out may still have worked. */
     private CompletionStage<ChangeOutcome> readBackLater(Route route, EtcdException why) {
         return after(LONGER_THAN_AN_ELECTION, () -> readBack(route, why));
     }

@@ -30,7 +30,7 @@ record Cards(
         Function<Address, Optional<Instant>> expiry,
         Optional<ClusterView> cluster) {
     static final String LEADER = "leader";
-    static final String NO_MEMBER = "no member";
+    static final String NO_MEMBER = "not a member";
 
     /**
      * One card for each instance, and for each member without one.

@@ -28,7 +28,7 @@ final class NodeView {
         int voters = view.map(it -> it.voters().size()).orElse(0);
         int healthy = view.map(ClusterView::healthyVoters).orElse(0);
         if (ownIsHealthy && healthy < ClusterView.quorumOf(voters)) {
-            return new Headline(Severity.BUSY, "Has quorum, but this node reaches too few of the voters");
+            return new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters");
         }
         if (view.filter(NodeView::reachesOnlyItself).isPresent()) {
             return new Headline(Severity.BAD, "No quorum seen: this node reaches no other voter" + ASK_ANOTHER);
@@ -41,7 +41,7 @@ final class NodeView {
             return Headline.NO_CLUSTER;
         }
         return seen.reachesNoOther()
-                ? new Headline(Severity.BAD, "Not known: this node reaches no other node" + ASK_ANOTHER)
+                ? new Headline(Severity.BAD, "Unknown: this node reaches no other node" + ASK_ANOTHER)
                 : new Headline(Severity.BAD, "No working cluster found");
     }
 
@@ -91,7 +91,7 @@ final class NodeView {
                                 + " terminate-instance-in-auto-scaling-group --instance-id " + instance.id()
                                 + " --no-should-decrement-desired-capacity")
                 : new Problem(
-                        "this node cannot ask etcd on " + instance.id(),
+                        "this node cannot query etcd on " + instance.id(),
                         "open ports 2379 and 2380 between the nodes. Do not terminate any instance");
     }
 }

@@ -140,7 +140,7 @@ public final class Status implements RoundListener {
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
                 .ifPresent(text -> problems.add(new Problem(text, "correct it")));
         notice().map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text -> problems.add(new Problem(text, "nothing to do: its replacement joins by itself")));
+                .ifPresent(text -> problems.add(new Problem(text, "wait for its replacement; it joins by itself")));
         return problems;
     }
 

@@ -219,7 +219,7 @@ public final class Checkup {
             fail(
                     "disk",
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
-                    "see \"The disk is slow\" in the documentation");
+                    "see \"The disk is slow\" in docs/alerts.md");
         }
         if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
@@ -274,7 +274,7 @@ public final class Checkup {
                     "database",
                     "it has " + largest / 1_000_000 + " of at most "
                             + facts.quota().getAsLong() / 1_000_000 + " MB",
-                    "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in the documentation");
+                    "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in docs/alerts.md");
         }
         end("database", "it has " + largest / 1_000_000 + " MB");
     }

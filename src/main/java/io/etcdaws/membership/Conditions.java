@@ -46,7 +46,7 @@ public final class Conditions {
                         Kind.CERTIFICATE_EXPIRES,
                         "a certificate in " + file + " expires on " + expiry
                                 + "; then nodes and clients cannot connect",
-                        "follow the runbook \"Rotate certificates\""))
+                        "follow \"Rotate certificates\" in docs/runbooks.md"))
                 .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
@@ -106,7 +106,7 @@ public final class Conditions {
                     "cluster " + view.id() + " has lost its quorum for good: " + gone.size() + " of its " + voters
                             + " voters were on instances that are gone (" + names(gone) + ")",
                     "restore a snapshot on " + whereToRestore(view, gone)
-                            + ": etcd-aws snapshot restore latest. The others then join it. See the runbook \"Quorum lost\"");
+                            + ": etcd-aws snapshot restore latest. The others then join it. See \"Quorum lost\" in docs/runbooks.md");
         } else {
             add(
                     Kind.NO_QUORUM,
@@ -227,7 +227,7 @@ public final class Conditions {
                     Kind.NO_SPACE,
                     "etcd refuses writes, because its database has reached its quota",
                     "delete keys that are no longer needed, and then the history of all keys: etcdctl compact $(etcdctl endpoint"
-                            + " status -w fields | awk '/\"Revision\"/ { print $3 }'). Periodic mode then gives the space back, and"
+                            + " status -w fields | awk '/\"Revision\"/ { print $3 }'). Periodic mode then defragments the databases, and"
                             + " etcd accepts writes again. Or raise etcd's --quota-backend-bytes on all members");
         }
     }

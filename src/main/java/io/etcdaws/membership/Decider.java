@@ -84,8 +84,7 @@ public final class Decider {
         if (own.isEmpty()) {
             Optional<ClusterId> ofData = observation.dataDirectory().cluster();
             return ofData.isPresent() && !ofData.get().equals(view.id())
-                    ? restart("its cluster is not " + view.id() + ", which serves in this group, but nothing says"
-                            + " that it was replaced")
+                    ? restart("this group runs cluster " + view.id() + ", but the data belongs to another cluster that is not known to be replaced")
                     : Joining.decide(view, observation, policy);
         }
         if (!own.get().started() && !observation.dataDirectory().isOf(own.get())) {
@@ -154,7 +153,7 @@ public final class Decider {
             String why = "the cluster lists this node, but the etcd that runs here belongs to another cluster";
             return Optional.of(Wait.untilSafe(
                     "etcd on this node to stop",
-                    "stop etcd on this node, move its data directory away, and start it again",
+                    "stop etcd on this node, rename the directory member in its data directory, and start it again",
                     Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
         boolean fileAndData = observation.continuity().settled()
@@ -164,7 +163,7 @@ public final class Decider {
                     + " member or another cluster";
             return Optional.of(Wait.untilSafe(
                     "etcd to start on this node",
-                    "start etcd. If it keeps failing, move its data directory away and start it again",
+                    "start etcd. If it keeps failing, rename the directory member in its data directory and start it again",
                     Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
         return Optional.empty();
@@ -172,7 +171,7 @@ public final class Decider {
 
     private Decision writeFileToJoin(Member own, ClusterView view) {
         if (!hasVersion(view)) {
-            String why = "etcd cannot join a cluster before that";
+            String why = "etcd can only join a cluster that reports its version";
             return Wait.untilSafe(
                     "cluster " + view.id() + " to report its version",
                     "start the other members that have its data. If you restore a snapshot, do so on one node only;"
@@ -236,7 +235,7 @@ public final class Decider {
 
     private Decision waitForQuorum(ClusterView view, Optional<Member> own) {
         boolean unseenData = own.isPresent() && observation.dataDirectory().isUnknown();
-        String wayOut = "start enough of its members. If they are gone for good, restore a snapshot into a new cluster"
+        String wayOut = "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"
                 + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
         String why = "cluster " + view.id() + " has no quorum, so no node can join it";
         return Wait.untilSafe(
@@ -280,6 +279,6 @@ public final class Decider {
         List<String> members = view.members().stream().map(Member::details).toList();
         return new WritePeersFile(
                 InitialClusters.forProxy(view, observation),
-                Rule.FOLLOW_MEMBERS.because("this node is not a member and follows those of group " + group, members));
+                Rule.FOLLOW_MEMBERS.because("this machine is a proxy for group " + group, members));
     }
 }

@@ -67,7 +67,7 @@ public sealed interface Decision {
         TIME_PASSES,
         /** Others: AWS, other nodes or other members continue their work. */
         OTHERS_ACT,
-        /** Perhaps only an operator. To continue without it would risk data or quorum. */
+        /** An operator may have to act. Continuing would risk data or quorum. */
         SAFE
     }
 

@@ -62,7 +62,7 @@ public final class Defragmentation {
     }
 
     /**
-     * The next step of the periodic mode.
+     * The next step of periodic mode.
      *
      * @param quota of each member's database, if known
      */

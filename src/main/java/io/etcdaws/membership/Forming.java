@@ -52,7 +52,7 @@ record Forming(Observation observation, Policy policy) {
         if (forming.stream().map(PeerState.Forming::cluster).distinct().count() > 1) {
             return Optional.of(Wait.untilSafe(
                     "all nodes to form the same cluster",
-                    "on the nodes whose list is wrong, stop etcd, move its data directory away, and start it again",
+                    "on the nodes whose list is wrong, stop etcd, rename the directory member in its data directory, and start it again",
                     RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
@@ -152,12 +152,12 @@ record Forming(Observation observation, Policy policy) {
     }
 
     private Decision awaitMember(String cluster, String evidence) {
-        String repair = "start a node that has its data, or restore a snapshot. To give up the data, run on one node:"
+        String repair = "start a node that has the cluster's data, or restore a snapshot. To give up the data, run on one node:"
                 + " etcd-aws --once --force-new-cluster " + cluster;
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
-                        ? "open ports 2379 and 2380 between this node and the others. Only if all of them have failed, "
+                        ? "open ports 2379 and 2380 between this node and the others. If all other nodes have failed: "
                                 + repair
                         : repair,
                 RULE.because("the group has had a cluster, but none of its members answers", evidence));

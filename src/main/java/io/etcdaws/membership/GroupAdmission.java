@@ -36,6 +36,6 @@ final class GroupAdmission {
     }
 
     private static Refuse refusal(Reason reason) {
-        return new Refuse("nothing to do: the replacement of this instance will join", reason);
+        return new Refuse("wait for the replacement of this instance; it joins by itself", reason);
     }
 }

@@ -51,7 +51,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         String why = "the cluster does not list this node, but another etcd already runs here";
         return Optional.of(Wait.untilSafe(
                 "etcd on this node to stop",
-                "stop etcd on this node, move its data directory away, and start it again",
+                "stop etcd on this node, rename the directory member in its data directory, and start it again",
                 Rule.JOIN_CLUSTER.because(why, here.describe())));
     }
 

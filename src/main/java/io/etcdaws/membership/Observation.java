@@ -35,7 +35,7 @@ public record Observation(
         Map<Address, PeerState> peers,
         Map<MemberId, Sighting> sightings,
         Continuity continuity) {
-    /** Between a look at the group and the start of an etcd that forms a cluster. */
+    /** Between a scan of the group and the start of an etcd that forms a cluster. */
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
 
     public Observation {
@@ -67,7 +67,7 @@ public record Observation(
                 known);
     }
 
-    /** The same after another look at the peers. */
+    /** This observation with newer states of the peers. */
     public Observation with(Map<Address, PeerState> seen) {
         return new Observation(
                 now,

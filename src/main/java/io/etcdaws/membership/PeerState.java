@@ -223,12 +223,12 @@ public sealed interface PeerState {
     record Rejected(String detail) implements PeerState {
         @Override
         public String summary() {
-            return "rejects this node";
+            return "gives no usable answer";
         }
 
         @Override
         public String describe() {
-            return "does not accept this node's requests: " + detail;
+            return "gives no usable answer: " + detail;
         }
     }
 }

@@ -138,6 +138,6 @@ final class Removal {
     static String quorumWithout(Member member, ClusterView view) {
         List<Member> left = view.votersExcept(member);
         return "without it, " + left.stream().filter(view::healthy).count() + " of " + left.size()
-                + " voters are healthy, and " + ClusterView.quorumOf(left.size()) + " are a quorum";
+                + " voters are healthy, and quorum requires " + ClusterView.quorumOf(left.size());
     }
 }

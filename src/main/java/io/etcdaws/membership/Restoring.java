@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/snapshots.md has the steps.
  *
- * <p>Two restores never both finish: each needs the other's node to confirm, and a node that restores does not.
+ * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
  */
 public final class Restoring {
     /** During this time, a cluster without quorum may only be starting, or electing a leader. */
@@ -60,13 +60,12 @@ public final class Restoring {
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<ClusterTag> before = cancelled(tag, found);
         if (before.isPresent()) {
-            String why = "cluster " + before.get().cluster() + " serves with quorum, which " + restores
-                    + " does not see: its restore is cancelled";
+            String why = "the restore on " + restores + " is cancelled, because cluster " + before.get().cluster() + " has quorum";
             return new WriteTag(before.get(), reason(why, observation));
         }
-        Reason reason = reason("another cluster serves, which " + restores + " may not see", observation);
+        Reason reason = reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
         return Wait.untilSafe(
-                "only the restored cluster, or the one before it, to serve", FoundClusters.WAY_OUT_OF_SEVERAL, reason);
+                "the other cluster to stop", FoundClusters.WAY_OUT_OF_SEVERAL, reason);
     }
 
     /**
@@ -102,7 +101,7 @@ public final class Restoring {
         if (!restore.fenced().contains(self)) {
             return Optional.of(
                     observation.continuity().tagRefused()
-                            ? new Refuse("allow autoscaling:CreateOrUpdateTags to the instances' role", reason)
+                            ? new Refuse("allow autoscaling:CreateOrUpdateTags in the role of the instances", reason)
                             : new WriteTag(tag.withFenced(self, observation.group()), reason));
         }
         if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {

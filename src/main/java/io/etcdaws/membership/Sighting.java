@@ -33,7 +33,7 @@ public record Sighting(
         return same && reads > 0 ? new Sighting(instance, state, inGroup, since, read.lastRead, reads + 1) : read;
     }
 
-    /** The same of a member that serves: the time starts with the next answer. */
+    /** Resets the sighting, because the member serves. The time starts again with the next answer. */
     public Sighting withoutProof() {
         return new Sighting(instance, state, inGroup, lastRead, lastRead, 0);
     }

@@ -46,7 +46,7 @@ public record SnapshotTurn(int rank, boolean eligible) {
         return Instant.ofEpochSecond(now.getEpochSecond() - now.getEpochSecond() % interval.toSeconds());
     }
 
-    /** Whether this node should look if the snapshot exists, and save it if not. */
+    /** Whether this node should check whether the snapshot exists, and save it if not. */
     public boolean hasCome(Instant now, Duration interval) {
         Instant turn = lastDue(now, interval).plus(interval.dividedBy(10).multipliedBy(rank));
         return !now.isBefore(turn);

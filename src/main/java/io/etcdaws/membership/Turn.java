@@ -15,7 +15,7 @@ import java.util.Optional;
  * Decides whose turn it is to change the membership.
  *
  * <p>The leader's node acts first. If it does not, the nodes of the other healthy members follow one after the other,
- * each after the change has been due for another {@code take-over-after}. A lock in etcd keeps two nodes from acting at
+ * each after the change has been due for three more intervals. A lock in etcd keeps two nodes from acting at
  * once. Nodes outside the group have no turn.
  */
 record Turn(Member own, ClusterView view, Observation observation, Periodic periodic) {

@@ -42,7 +42,7 @@ public final class Upgrade {
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(new Check(
                     "upgrade",
-                    "nothing stands in the way; see \"Upgrade etcd\" in docs/upgrades.md",
+                    "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md",
                     Optional.empty()));
         }
         return upgrade.checks;

@@ -104,7 +104,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
     }
 
     private Behavior<Command> observeAgain() {
-        return rounds.continueAfter(pacing.afterConflict(false), "looking again, because this machine was paused");
+        return rounds.continueAfter(pacing.afterConflict(false), "checking again, because this machine was paused");
     }
 
     private Behavior<Command> write(InitialCluster content) {

@@ -1,5 +1,6 @@
 package io.etcdaws.reconcile;
 
+import java.util.Locale;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
@@ -111,7 +112,7 @@ final class Narrator {
     void logConditions(List<Condition> conditions) {
         conditions.stream()
                 .filter(condition -> !conditionsBefore.contains(condition))
-                .forEach(condition -> log.warn("{}", condition));
+                .forEach(condition -> log.warn("{} (condition {})", condition, condition.kind().name().toLowerCase(Locale.ROOT)));
         conditionsBefore.stream()
                 .filter(condition -> !conditions.contains(condition))
                 .forEach(condition -> log.info("resolved: {}", condition.message()));

@@ -7,7 +7,7 @@ import io.etcdaws.membership.Notice;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What this process has done and heard so far. */
+/** The mutable state of this run. */
 final class Situation {
     /** Known from the metadata, or else from the hardware. */
     Optional<InstanceId> instance = Optional.empty();

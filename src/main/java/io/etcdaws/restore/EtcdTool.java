@@ -68,7 +68,7 @@ public record EtcdTool(Path program) {
         return run(List.of("snapshot", "restore", "--help")).contains("--bump-revision");
     }
 
-    /** Restores a snapshot with its revisions as they are, to look at it. */
+    /** Restores a snapshot for inspection, without changing its revisions. */
     void restoreToCompare(Path snapshot, Path target, NewMember member) throws IOException {
         run(command(snapshot, target, member));
     }

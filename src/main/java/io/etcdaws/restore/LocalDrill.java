@@ -148,7 +148,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             if (!process.isAlive() || Instant.now().isAfter(end)) {
                 List<String> lines = Files.readAllLines(log);
                 throw new IOException("etcd does not start with the restored data: "
-                        + (lines.isEmpty() ? "it says nothing" : lines.get(lines.size() - 1)));
+                        + (lines.isEmpty() ? "no output" : lines.get(lines.size() - 1)));
             }
             pause();
         }

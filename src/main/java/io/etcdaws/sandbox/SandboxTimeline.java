@@ -129,9 +129,9 @@ final class SandboxTimeline {
         if (now.hasQuorum()) {
             return "the cluster has regained its quorum";
         }
-        String needed = " of " + count(now.voters(), "voter") + ", and " + now.quorum() + " are a quorum";
+        String needed = " of " + count(now.voters(), "voter") + ", and quorum requires " + now.quorum();
         return now.isLost()
-                ? "the quorum is lost for good, so a snapshot must be restored: instances are left for "
+                ? "the quorum is lost for good, so a snapshot must be restored: an instance exists for only "
                         + now.votersWithInstance() + needed
                 : "the cluster has lost its quorum: etcd serves on " + now.serving() + needed;
     }

@@ -7,9 +7,9 @@ import java.io.IOException;
 @FunctionalInterface
 public interface Drill {
     /**
-     * Restores a snapshot and looks at the result.
+     * Restores a snapshot and checks the result.
      *
-     * @param seen on this node, whose member is compared with
+     * @param seen this node's observation; the restored keys are compared with its member
      * @return what was found, for people
      * @throws IOException if the snapshot cannot be restored, or holds other keys than the cluster
      */

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves snapshots in the periodic mode, and deletes those that are no longer needed. It only listens to rounds, so whatever fails
+ * Saves snapshots in periodic mode, and deletes those that are no longer needed. It only listens to rounds, so whatever fails
  * here does not affect them. It blocks while it works, and so needs its own {@link #dispatcher}.
  */
 public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Command> {
@@ -80,7 +80,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         this.parts = parts;
     }
 
-    /** A keeper that has not looked at the store yet. */
+    /** A keeper that has not read the store yet. */
     public static Behavior<Command> create(Parts parts) {
         return Behaviors.setup(context -> new SnapshotKeeper(context, parts));
     }

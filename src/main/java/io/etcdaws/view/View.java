@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  *
  * @param title whose page it is
  * @param run identifies the run of the program; each run counts its events from 1
- * @param checkedAt when the cluster was last looked at, or 0
+ * @param checkedAt when the cluster was last checked, or 0
  * @param since when the headline became true
  * @param detail what happens now
  * @param events those that the page does not have yet, the oldest first

@@ -75,7 +75,7 @@ class NodeViewTest {
                 new Problem("so it is", "start the others"), view().problems().get(0));
 
         status.ended(refused(withPeers()));
-        assertTrue(view().headline().text().startsWith("Not known: this node reaches no other"), view()::toString);
+        assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
     }
 
     @Test
@@ -94,7 +94,7 @@ class NodeViewTest {
         PeerState rejected = new PeerState.Rejected("its client port is closed");
         status.ended(converged(withPeers(serving(1), rejected, rejected)));
         assertEquals(
-                new Headline(Severity.BUSY, "Has quorum, but this node reaches too few of the voters"),
+                new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
                 view().headline());
         assertTrue(view().problems().stream().noneMatch(it -> it.fix().contains("aws")), view()::toString);
     }

@@ -127,7 +127,7 @@ class CheckupTest {
         assertFails(scene(), "clock: start a time service");
         clockOff = Duration.ZERO;
         expiry = NOW.plus(Duration.ofDays(20));
-        assertFails(scene(), "certificates: follow the runbook \"Rotate");
+        assertFails(scene(), "certificates: follow \"Rotate certificates\" in");
         expiry = NOW.plus(Duration.ofDays(100));
         diskFree = 0.05;
         assertFails(scene(), "disk: delete member.old-* in etcd's");

@@ -62,15 +62,15 @@ class SandboxTimelineTest {
     @Test
     void reportsWhenQuorumIsLostAndBack() {
         assertTrue(follow(group(node(1, true), down(2), down(3)))
-                .contains("the cluster has lost its quorum: etcd serves on 1 of 3 voters, and 2 are a quorum"));
+                .contains("the cluster has lost its quorum: etcd serves on 1 of 3 voters, and quorum requires 2"));
         assertTrue(follow(converged()).contains("the cluster has regained its quorum"));
     }
 
     @Test
     void reportsWhenQuorumCannotComeBack() {
         assertTrue(follow(alone())
-                .contains("the quorum is lost for good, so a snapshot must be restored: instances are left for 1 of 3"
-                        + " voters, and 2 are a quorum"));
+                .contains("the quorum is lost for good, so a snapshot must be restored: an instance exists for only 1 of 3"
+                        + " voters, and quorum requires 2"));
     }
 
     @Test

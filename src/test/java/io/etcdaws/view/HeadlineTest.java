@@ -9,7 +9,7 @@ class HeadlineTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0 | 0 | 0 | false | BUSY | No cluster yet
-            2 | 2 | 3 | false | BUSY | Incomplete: 2 of 3 wanted voters, none can fail
+            2 | 2 | 3 | false | BUSY | Incomplete: 2 of 3 voters have joined, none can fail
             1 | 1 | 0 | false | GOOD | Healthy: 1 of 1 voter, none can fail
             2 | 2 | 0 | false | BUSY | Healthy: 2 of 2 voters, none can fail
             3 | 3 | 0 | false | GOOD | Healthy: 3 of 3 voters, one can fail
