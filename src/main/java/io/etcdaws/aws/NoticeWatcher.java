@@ -42,7 +42,7 @@ public record NoticeWatcher(
         }
     }
 
-    private record Look() implements Command {}
+    private record Poll() implements Command {}
 
     private record Seen(Event event) implements Command {}
 
@@ -59,7 +59,7 @@ public record NoticeWatcher(
             InstanceMetadata metadata, Duration interval, ActorRef<Event> subscriber, RandomGenerator random) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             NoticeWatcher watcher = new NoticeWatcher(context, timers, metadata, interval, subscriber, random);
-            watcher.look();
+            watcher.poll();
             return watcher.watching(Optional.empty());
         }));
     }
@@ -67,13 +67,13 @@ public record NoticeWatcher(
     /** Watches for an event that differs from the one that the subscriber was told. */
     private Behavior<Command> watching(Optional<Event> told) {
         return Behaviors.receive(Command.class)
-                .onMessage(Look.class, look -> look())
+                .onMessage(Poll.class, poll -> poll())
                 .onMessage(Seen.class, seen -> onSeen(seen.event(), told))
                 .onMessage(Forget.class, forget -> watching(Optional.empty()))
                 .build();
     }
 
-    private Behavior<Command> look() {
+    private Behavior<Command> poll() {
         CompletionStage<Event> reading = metadata.notice().thenApply(Noticed::new);
         context.pipeToSelf(reading, (event, failure) -> new Seen(failure == null ? event : unknown(failure)));
         return Behaviors.same();
@@ -93,7 +93,7 @@ public record NoticeWatcher(
             }
         }
         double factor = 1 + JITTER * (2 * random.nextDouble() - 1);
-        timers.startSingleTimer(Look.class, new Look(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
+        timers.startSingleTimer(Poll.class, new Poll(), Duration.ofMillis(Math.round(interval.toMillis() * factor)));
         return isNews ? watching(Optional.of(event)) : Behaviors.same();
     }
 }

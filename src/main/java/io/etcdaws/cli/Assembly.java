@@ -83,7 +83,7 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
                 context.spawn(MetadataReader.create(metadata, aws, new SplittableRandom()), "metadata-reader"),
                 subscriber ->
                         NoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
-                new Observer.Sources(
+                new Observer.Inputs(
                         context.spawn(GroupScanner.create(group, aws, clock, new SplittableRandom()), "group-scanner"),
                         etcdClient,
                         etcd.probeTimeout().multipliedBy(patience)),

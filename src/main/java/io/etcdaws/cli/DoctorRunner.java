@@ -51,7 +51,7 @@ record DoctorRunner(Session session) {
     /** Without an observation, only the reason can be reported. */
     private List<Check> checks(Optional<EtcdVersion> upgradeTo) {
         try {
-            Observation seen = session.look();
+            Observation seen = session.observe();
             List<Check> checks = new ArrayList<>(Checkup.of(seen, session.settings.policy(), facts(seen)));
             EtcdData data = session.settings.dataDirectory().data();
             upgradeTo.ifPresent(

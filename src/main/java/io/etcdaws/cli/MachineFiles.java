@@ -63,7 +63,7 @@ final class MachineFiles implements LocalFiles {
     }
 
     @Override
-    public Contents look() {
+    public Contents inspect() {
         return found(Optional.empty());
     }
 

@@ -73,10 +73,10 @@ final class MaintenanceRunner {
 
     /** The first step that is not a wait. */
     private PlannedStep await(Function<Observation, MaintenanceStep> plan) throws CommandFailed, InterruptedException {
-        PlannedStep planned = look(plan);
+        PlannedStep planned = decide(plan);
         while (planned.step() instanceof Wait wait) {
             pause(explain(wait));
-            planned = look(plan);
+            planned = decide(plan);
         }
         return planned;
     }
@@ -85,8 +85,8 @@ final class MaintenanceRunner {
         return "cannot take a member out of service now: " + wait.reason();
     }
 
-    private PlannedStep look(Function<Observation, MaintenanceStep> plan) throws CommandFailed {
-        Observation seen = session.look();
+    private PlannedStep decide(Function<Observation, MaintenanceStep> plan) throws CommandFailed {
+        Observation seen = session.observe();
         return new PlannedStep(plan.apply(seen), seen);
     }
 
@@ -144,11 +144,11 @@ final class MaintenanceRunner {
 
     /** Returns whether etcd was restarted. Meanwhile no other node restarts its own, or changes the members. */
     private boolean restartUnder(MembershipLock lock) throws CommandFailed, InterruptedException, IOException {
-        PlannedStep planned = look(RollingRestart::next);
+        PlannedStep planned = decide(RollingRestart::next);
         if (planned.step() instanceof TransferLeadership transfer) {
             session.results.println(transfer);
             defragmenter.take(transfer, planned.seen());
-            planned = look(RollingRestart::next);
+            planned = decide(RollingRestart::next);
         }
         if (!(planned.step() instanceof RestartEtcd)) {
             pause("the cluster changed meanwhile");
@@ -170,7 +170,7 @@ final class MaintenanceRunner {
     /** If AWS does not answer for a moment, nothing is known yet. */
     private boolean isBack() {
         try {
-            return RollingRestart.isOver(session.look());
+            return RollingRestart.isOver(session.observe());
         } catch (CommandFailed e) {
             return false;
         }

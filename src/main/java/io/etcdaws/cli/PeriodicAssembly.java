@@ -47,7 +47,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
     /** Six attempts of two calls, and a membership change. */
     private static final Duration LONGEST_ROUND = Duration.ofMinutes(5);
 
-    private static final int ROUNDS_BETWEEN_DATABASE_LOOKS = 20;
+    private static final int ROUNDS_BETWEEN_DATABASE_CHECKS = 20;
 
     private final MonotonicClock clock = SystemMonotonicClock.start();
     private final Metrics metrics = new Metrics(clock, Version.read());
@@ -131,7 +131,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
 
     private RoundListener startDatabaseKeeper(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
         Defragmenter defragmenter = new Defragmenter(client, settings.etcd()::endpoint);
-        Duration interval = settings.reconcile().interval().multipliedBy(ROUNDS_BETWEEN_DATABASE_LOOKS);
+        Duration interval = settings.reconcile().interval().multipliedBy(ROUNDS_BETWEEN_DATABASE_CHECKS);
         var keeper = context.spawn(DatabaseKeeper.create(defragmenter, interval, status::quota), "database-keeper");
         return RoundListener.ofObservations(seen -> keeper.tell(new DatabaseKeeper.Observed(seen)));
     }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private static final Logger log = LoggerFactory.getLogger(PeriodicMode.class);
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     sealed interface Command {}
 
@@ -40,7 +40,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Stop as soon as no change is under way. */
     record Stop() implements Command {}
 
-    private record Look(Path file) implements Command {}
+    private record Poll(Path file) implements Command {}
 
     private record Seen(Optional<String> content) implements Command {}
 
@@ -89,7 +89,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** The result is completed when periodic mode has ended. */
     static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
         return Behaviors.withTimers(timers -> {
-            parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Look(file), LOOK_EVERY));
+            parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Poll(file), POLL_INTERVAL));
             return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
         });
     }
@@ -97,7 +97,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Look.class, this::onLook)
+                .onMessage(Poll.class, this::onPoll)
                 .onMessage(Seen.class, this::onSeen)
                 .onMessage(Reload.class, this::onReload)
                 .onMessage(Loaded.class, this::onLoaded)
@@ -114,8 +114,8 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         return started;
     }
 
-    private Behavior<Command> onLook(Look look) {
-        var reading = CompletableFuture.supplyAsync(() -> read(look.file()), parts.blocking());
+    private Behavior<Command> onPoll(Poll poll) {
+        var reading = CompletableFuture.supplyAsync(() -> read(poll.file()), parts.blocking());
         getContext().pipeToSelf(reading, (content, failure) -> new Seen(failure == null ? content : Optional.empty()));
         return this;
     }
@@ -130,9 +130,9 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     }
 
     /** Waits until the file no longer changes, because it may be half written. */
-    private Behavior<Command> onSeen(Seen look) {
-        boolean unchanged = look.content().equals(seen);
-        seen = look.content();
+    private Behavior<Command> onSeen(Seen poll) {
+        boolean unchanged = poll.content().equals(seen);
+        seen = poll.content();
         if (unchanged && !seen.equals(inForce)) {
             inForce = seen;
             return onReload(new Reload());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class Rehearsal {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration TIME_FOR_ROUNDS = Duration.ofSeconds(4);
 
@@ -76,12 +76,12 @@ final class Rehearsal {
         periodic.setDaemon(true);
         periodic.start();
         String pages = "http://127.0.0.1:" + management;
-        while (look(URI.create(pages + "/health/ready")) != HttpURLConnection.HTTP_OK) {
-            Thread.sleep(BETWEEN_LOOKS.toMillis());
+        while (fetchStatus(URI.create(pages + "/health/ready")) != HttpURLConnection.HTTP_OK) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         Thread.sleep(TIME_FOR_ROUNDS.toMillis());
         for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
-            require(look(URI.create(pages + page)) == HttpURLConnection.HTTP_OK, page + " is there");
+            require(fetchStatus(URI.create(pages + page)) == HttpURLConnection.HTTP_OK, page + " is there");
         }
         try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder())
@@ -104,7 +104,7 @@ final class Rehearsal {
     }
 
     /** The HTTP status, or 0 without a connection. */
-    private static int look(URI page) {
+    private static int fetchStatus(URI page) {
         try {
             HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
             int status = connection.getResponseCode();

@@ -64,8 +64,8 @@ record RestoreRunner(Session session) implements Site {
 
     /** Also delays the termination of this instance if it waits at a hook. Periodic mode cannot, while a command decides about etcd. */
     @Override
-    public Observation look() throws CommandFailed {
-        Observation seen = session.look();
+    public Observation observe() throws CommandFailed {
+        Observation seen = session.observe();
         if (seen.waitsAt(Transition.TERMINATING)) {
             try {
                 session.callAws(

@@ -41,7 +41,7 @@ final class Session implements AutoCloseable {
     final PrintStream results;
     private final ActorSystem<Void> system;
     private final Map<URI, SnapshotStore> stores = new HashMap<>();
-    private int looks;
+    private int observations;
 
     Session(Invocation invocation, Settings settings, PrintStream results) {
         if (settings.reconcile().mode() != Mode.PLAN) {
@@ -54,7 +54,7 @@ final class Session implements AutoCloseable {
     }
 
     /** Observes for one round. Changes nothing. */
-    Observation look() throws CommandFailed {
+    Observation observe() throws CommandFailed {
         CompletableFuture<Observation> seen = new CompletableFuture<>();
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         CompletionStage<RunResult> ended = outcome;
@@ -69,9 +69,9 @@ final class Session implements AutoCloseable {
         });
         // A plan that waits for time to pass would go on after its first round.
         Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
-        looks++;
+        observations++;
         ActorRef<Reconciler.Command> reconciler =
-                system.systemActorOf(assembly.reconciler(outcome), "look-" + looks, Props.empty());
+                system.systemActorOf(assembly.reconciler(outcome), "observation-" + observations, Props.empty());
         try {
             return seen.join();
         } catch (CompletionException e) {

@@ -25,7 +25,7 @@ final class SnapshotRunner {
 
     static ExitCode save(Session session) throws IOException, CommandFailed, CredentialsException {
         Optional<String> target = session.invocation.argument();
-        if (session.invocation.has(Option.IF_UPGRADING) && !Upgrade.mayBeUnderWay(session.look())) {
+        if (session.invocation.has(Option.IF_UPGRADING) && !Upgrade.mayBeUnderWay(session.observe())) {
             session.results.println("no snapshot is needed: no other member has an older etcd");
         } else if (target.isPresent() && SnapshotStores.location(target.get()).isEmpty()) {
             saveFile(Path.of(target.get()), session);
@@ -36,7 +36,7 @@ final class SnapshotRunner {
     }
 
     static ExitCode list(Session session) throws IOException, CommandFailed {
-        Snapshots snapshots = session.snapshots(location(session), session.look());
+        Snapshots snapshots = session.snapshots(location(session), session.observe());
         boolean json = session.invocation.output() == OutputFormat.JSON;
         for (SnapshotId id : snapshots.list()) {
             snapshots.find(id).ifPresent(it -> session.results.println(json ? it.toJson() : line(it)));
@@ -46,7 +46,7 @@ final class SnapshotRunner {
 
     static ExitCode verify(Session session) throws IOException, CommandFailed, CredentialsException, Drill.Skipped {
         URI location = location(session);
-        Observation seen = session.look();
+        Observation seen = session.observe();
         Snapshots snapshots = session.snapshots(location, seen);
         Snapshot snapshot = find(snapshots, session.invocation.argument());
         Drill drill = new LocalDrill(session.client(), session::endpoint);
@@ -55,7 +55,7 @@ final class SnapshotRunner {
     }
 
     static ExitCode prune(Session session) throws IOException, CommandFailed {
-        Snapshots snapshots = session.snapshots(location(session), session.look());
+        Snapshots snapshots = session.snapshots(location(session), session.observe());
         snapshots.prune(snapshots.now(), id -> session.results.println("deleted " + id));
         return ExitCode.DONE;
     }
@@ -80,7 +80,7 @@ final class SnapshotRunner {
     }
 
     private static void saveFile(Path file, Session session) throws IOException, CommandFailed, CredentialsException {
-        try (MemberSnapshot member = session.snapshot(session.look().self().address())) {
+        try (MemberSnapshot member = session.snapshot(session.observe().self().address())) {
             Snapshots.saveFile(member, file);
             session.results.println("saved " + file + ": revision " + member.revision());
         } catch (AccessDeniedException e) {
@@ -93,7 +93,7 @@ final class SnapshotRunner {
 
     private static void saveInStore(URI location, Session session)
             throws IOException, CommandFailed, CredentialsException {
-        Observation seen = session.look();
+        Observation seen = session.observe();
         Snapshots snapshots = session.snapshots(location, seen);
         try (MemberSnapshot member = session.snapshot(seen.self().address())) {
             Instant now = snapshots.now();

@@ -83,7 +83,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
                 return new Wait(
                         "the members are locked by " + lock.otherHolder().get());
             }
-            Observation now = lookAgain(seen);
+            Observation now = probeAgain(seen);
             MaintenanceStep step = plan.apply(now);
             if (!(step instanceof Action action)) {
                 return step;
@@ -92,7 +92,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             if (lock.mayExpireSoon()) {
                 return new Wait("the membership lock may expire before this step starts");
             }
-            if (!lock.isHeld() && !(plan.apply(lookAgain(seen)) instanceof Action)) {
+            if (!lock.isHeld() && !(plan.apply(probeAgain(seen)) instanceof Action)) {
                 return new Wait("another member is out of service");
             }
             take(action, now);
@@ -104,7 +104,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
     }
 
     /** Asks only the members that served, because waiting for a silent address takes the whole timeout. */
-    private Observation lookAgain(Observation seen) {
+    private Observation probeAgain(Observation seen) {
         Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
         serving(seen).forEach(address -> asked.put(address, client.probe(endpoints.apply(address), PROBE_TIMEOUT)));
         Map<Address, PeerState> peers = new HashMap<>(seen.peers());

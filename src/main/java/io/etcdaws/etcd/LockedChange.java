@@ -183,15 +183,15 @@ final class LockedChange extends ChangeAttempt {
         passed("compared");
         String unsafe = change + " is not safe: the member may serve, and only this node cannot reach it. Open"
                 + " ports 2379 and 2380 between the two";
-        return isCutOff()
-                .thenCompose(cutOff -> cutOff
+        return isIsolated()
+                .thenCompose(isolated -> isolated
                         ? refuseForNow(unsafe)
                         : transferLeadership(route).thenCompose(ignored -> probeAgain(route)));
     }
 
     /** Whether only this node cannot reach the member that is to be removed, according to the leader. */
-    private CompletionStage<Boolean> isCutOff() {
-        if (!(change instanceof Remove remove) || !remove.mayBeCutOff()) {
+    private CompletionStage<Boolean> isIsolated() {
+        if (!(change instanceof Remove remove) || !remove.mayBeIsolated()) {
             return completedFuture(false);
         }
         return receivedByLeader(remove.member())
@@ -221,10 +221,10 @@ final class LockedChange extends ChangeAttempt {
 
     private CompletionStage<ChangeOutcome> probeAgain(Route route) {
         passed("transferred");
-        Supplier<Duration> sinceLook = context.elapsedTime().start();
+        Supplier<Duration> sinceProbe = context.elapsedTime().start();
         QuorumCheck check = new QuorumCheck(change, basis);
         return probe(peersToProbe(check))
-                .thenApply(states -> check.objection(states).or(() -> tooOld(sinceLook.get())))
+                .thenApply(states -> check.objection(states).or(() -> tooOld(sinceProbe.get())))
                 .thenCompose(objection -> objection.isPresent() ? refuseForNow(objection.get()) : send(route));
     }
 
@@ -242,9 +242,9 @@ final class LockedChange extends ChangeAttempt {
     }
 
     /** Why the probe or the lock is too old; empty if they are not. */
-    private Optional<String> tooOld(Duration look) {
-        if (look.compareTo(context.probeDeadline().multipliedBy(2)) > 0) {
-            return Optional.of("the last probe of the voters is " + look.toMillis() + " ms old, so this process was"
+    private Optional<String> tooOld(Duration probeAge) {
+        if (probeAge.compareTo(context.probeDeadline().multipliedBy(2)) > 0) {
+            return Optional.of("the last probe of the voters is " + probeAge.toMillis() + " ms old, so this process was"
                     + " probably paused; nothing was changed");
         }
         Duration lock = sinceLockWasAsked.get();

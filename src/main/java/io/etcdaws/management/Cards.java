@@ -42,7 +42,7 @@ record Cards(
         Cards cards = new Cards(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
         Stream<Card> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())
-                .map(cards::stray);
+                .map(cards::createWithoutInstance);
         return Stream.concat(seen.group().instances().stream().map(cards::card), strays)
                 .toList();
     }
@@ -69,7 +69,7 @@ record Cards(
                 facts(instance.address(), member, state));
     }
 
-    private Card stray(Member member) {
+    private Card createWithoutInstance(Member member) {
         PeerState state = cluster.orElseThrow().stateOf(member);
         return new Card(
                 member.id().toString(),

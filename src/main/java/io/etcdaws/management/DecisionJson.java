@@ -7,12 +7,12 @@ import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
-import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.InitialCluster;
@@ -84,22 +84,22 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     public DecisionJson on(HoldLifecycle hold) {
         return with("transition", Json.name(hold.transition()))
                 .with("waitingFor", hold.waitingFor())
-                .with("wayOut", hold.wayOut());
+                .with("fix", hold.fix());
     }
 
     @Override
-    public DecisionJson on(LeaveToOther left) {
-        return with("change", left.change()).with("leftTo", left.to());
+    public DecisionJson on(WaitForOtherNode left) {
+        return with("change", left.change()).with("node", left.to());
     }
 
     @Override
     public DecisionJson on(Wait wait) {
-        return with("waitingFor", wait.waitingFor()).with("wayOut", wait.wayOut());
+        return with("waitingFor", wait.waitingFor()).with("fix", wait.fix());
     }
 
     @Override
     public DecisionJson on(Refuse refuse) {
-        return with("wayOut", refuse.wayOut());
+        return with("fix", refuse.fix());
     }
 
     private DecisionJson with(String key, Object value) {

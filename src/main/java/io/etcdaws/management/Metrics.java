@@ -8,6 +8,7 @@ import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.Progress;
 import io.etcdaws.membership.Member;
+import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Rule;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
 public final class Metrics implements RoundListener {
     private static final String PREFIX = "etcd_aws_";
     private static final List<String> RESULTS = List.of("converged", "acted", "waiting", "refused", "failed");
-    private static final List<String> KINDS = List.of("add", "remove", "promote", "update");
+    private static final List<String> KINDS = MembershipChange.kinds();
     private static final List<String> OUTCOMES =
             Stream.of(ChangeOutcome.Kind.values()).map(Metrics::lowerCase).toList();
     private static final List<String> SEEN =
@@ -167,7 +168,7 @@ public final class Metrics implements RoundListener {
     }
 
     @Override
-    public void changed(Audit audit) {
+    public void onChangeTried(Audit audit) {
         changes.labelValues(audit.change().kind(), lowerCase(audit.outcome().kind()))
                 .inc();
     }

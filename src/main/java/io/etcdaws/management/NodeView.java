@@ -66,7 +66,7 @@ final class NodeView {
     /** While the cluster works, a wait is part of a normal change. */
     static boolean needsHelp(Decision decision, Headline headline) {
         boolean stuck = decision.progress() == Progress.REFUSES || headline.severity() == Severity.BAD;
-        return stuck && !decision.wayOut().isEmpty();
+        return stuck && !decision.fix().isEmpty();
     }
 
     /** Members that only their own instance or an operator can bring back. */
@@ -75,12 +75,12 @@ final class NodeView {
                 .flatMap(view -> view.voters().stream()
                         .filter(voter -> !view.healthy(voter))
                         .flatMap(voter -> seen.instanceOf(voter).filter(Instance::expected).stream()
-                                .map(instance -> unhealthy(instance, voter, view))))
+                                .map(instance -> describeUnhealthy(instance, voter, view))))
                 .toList();
     }
 
     /** A node that cannot reach a member does not know whether it serves. */
-    private static Problem unhealthy(Instance instance, Member voter, ClusterView view) {
+    private static Problem describeUnhealthy(Instance instance, Member voter, ClusterView view) {
         boolean certain =
                 view.healthyVoters() >= ClusterView.quorumOf(view.voters().size())
                         && !(view.stateOf(voter) instanceof PeerState.Rejected);

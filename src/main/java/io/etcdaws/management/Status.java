@@ -71,9 +71,9 @@ public final class Status implements RoundListener {
     }
 
     @Override
-    public synchronized void changed(Audit audit) {
+    public synchronized void onChangeTried(Audit audit) {
         remember(changes, audit);
-        timeline.changed(audit);
+        timeline.onChangeTried(audit);
     }
 
     /** Reports an invalid new configuration; empty if it is valid. */
@@ -129,10 +129,10 @@ public final class Status implements RoundListener {
     /** The worst first. */
     private List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        conditions().forEach(it -> problems.add(new Problem(it.message(), it.wayOut())));
+        conditions().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
         observed.flatMap(Round::decision)
                 .filter(decision -> NodeView.needsHelp(decision, timeline.headline()))
-                .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.wayOut())));
+                .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.fix())));
         // After a failed round, this may no longer be true.
         last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
         last.filter(round -> round.failed() && round.decision().isEmpty())

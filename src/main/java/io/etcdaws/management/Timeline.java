@@ -146,14 +146,14 @@ final class Timeline {
     private void followConditions(List<Condition> before, List<Condition> found, Instant now) {
         found.stream()
                 .filter(it -> !before.contains(it))
-                .forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.wayOut()));
+                .forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
         before.stream()
                 .filter(it -> !found.contains(it))
                 .forEach(it ->
                         journal.add(now, Topic.ALERT, "resolved: " + it.message(), "this round no longer found it"));
     }
 
-    void changed(Audit audit) {
+    void onChangeTried(Audit audit) {
         String text = audit.change() + ": " + audit.outcome().detail();
         journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
     }

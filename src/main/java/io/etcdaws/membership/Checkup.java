@@ -78,7 +78,7 @@ public final class Checkup {
     private void end(String name, String finding) {
         conditions.stream()
                 .filter(condition -> checkOf(condition.kind()).equals(name))
-                .forEach(condition -> fail(name, condition.message(), condition.wayOut()));
+                .forEach(condition -> fail(name, condition.message(), condition.fix()));
         if (checks.stream().noneMatch(check -> check.name().equals(name))) {
             checks.add(new Check(name, finding, Optional.empty()));
         }
@@ -148,7 +148,7 @@ public final class Checkup {
                             "open port 2380 between the nodes, in both directions");
                 }
                 serving.members().stream()
-                        .filter(other -> isCutOff(serving, other))
+                        .filter(other -> isIsolated(serving, other))
                         .forEach(other -> fail(
                                 "nodes",
                                 instance.id() + " has no connection to " + other,
@@ -174,7 +174,7 @@ public final class Checkup {
     }
 
     /** Whether both run, but cannot reach each other. */
-    private boolean isCutOff(Serving one, Member other) {
+    private boolean isIsolated(Serving one, Member other) {
         return !other.id().equals(one.self())
                 && ClusterFinder.whereItServes(other.id(), one.cluster(), seen.peers())
                         .isPresent()
@@ -207,7 +207,7 @@ public final class Checkup {
                 facts.clockOff().isPresent() ? "it agrees with another node's" : "no other node reported its time");
         facts.certificates()
                 .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(expires -> fail("certificates", expires.message(), expires.wayOut())));
+                        .ifPresent(expires -> fail("certificates", expires.message(), expires.fix())));
         end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
         if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
             fail(
@@ -232,7 +232,7 @@ public final class Checkup {
         Optional<InstanceId> copied =
                 seen.dataDirectory().copiedFrom(seen.self().id());
         if (copied.isPresent()) {
-            fail("data", "it was copied from " + copied.get(), Restart.wayOutOfCopy("instance " + copied.get()));
+            fail("data", "it was copied from " + copied.get(), OwnData.fixOfCopy("instance " + copied.get()));
         } else if (onDisk.isEmpty()) {
             fail(
                     "data",

@@ -164,7 +164,7 @@ final class ClusterFinder {
                 .map(state -> asSeenOf(member, cluster, state))
                 .toList();
         return seen.stream()
-                .filter(state -> !isDark(state))
+                .filter(state -> !isUnresponsive(state))
                 .findFirst()
                 .or(() -> seen.stream().filter(Silent.class::isInstance).findFirst())
                 .orElseGet(NotServing::new);
@@ -174,7 +174,7 @@ final class ClusterFinder {
      * Whether a probe found no etcd. Silence counts, because the address of a terminated instance does not refuse
      * connections. An address that was not probed does not count.
      */
-    static boolean isDark(PeerState state) {
+    static boolean isUnresponsive(PeerState state) {
         return state instanceof NotServing || (state instanceof Silent && !state.equals(Silent.NOT_ASKED));
     }
 

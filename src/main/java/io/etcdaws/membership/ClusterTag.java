@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param forming whether the cluster has not served yet
  * @param restore the restore that is under way; the cluster is then forming, too
  */
-public record ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<Restore> restore) {
+public record ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
     private static final String FORMING = "forming ";
     private static final String RESTORING = "restoring ";
     private static final String REPLACING = "replacing ";
@@ -35,8 +35,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
      * @param fenced the instances that have confirmed that they hold no old data
      * @param replace whether the operator wants it although a cluster serves
      */
-    public record Restore(InstanceId on, List<InstanceId> fenced, boolean replace) {
-        public Restore {
+    public record PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
+        public PendingRestore {
             fenced = fenced.stream().distinct().sorted().toList();
         }
 
@@ -45,12 +45,12 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
             return on + (fenced.isEmpty() ? "" : FENCED + joined(fenced));
         }
 
-        private static Optional<Restore> parse(String text, boolean replace) {
+        private static Optional<PendingRestore> parse(String text, boolean replace) {
             List<Optional<InstanceId>> ids = Stream.of(text.replace(FENCED, " ").split(" "))
                     .map(InstanceId::fromName)
                     .toList();
             return ids.stream().allMatch(Optional::isPresent)
-                    ? Optional.of(new Restore(
+                    ? Optional.of(new PendingRestore(
                             ids.get(0).orElseThrow(),
                             ids.stream().skip(1).flatMap(Optional::stream).toList(),
                             replace))
@@ -83,7 +83,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
         if ((replace || present.startsWith(RESTORING)) && on > 0) {
-            Optional<Restore> restore = Restore.parse(present.substring(on + ON.length()), replace);
+            Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace);
             if (restore.isPresent()) {
                 return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
             }
@@ -139,7 +139,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     ClusterTag withFenced(InstanceId instance, Group group) {
         return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
             Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
-            return new Restore(it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
+            return new PendingRestore(
+                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
         }));
     }
 
@@ -154,7 +155,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         return text(cluster, replaced, forming, restore);
     }
 
-    private static String text(String cluster, List<String> replaced, boolean forming, Optional<Restore> restore) {
+    private static String text(
+            String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
         String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
         return state
                 + cluster

@@ -4,12 +4,12 @@ package io.etcdaws.membership;
  * Something that needs an operator's attention. etcd-aws only reports it.
  *
  * @param message what is wrong
- * @param wayOut how to fix it
+ * @param fix how to fix it
  */
-public record Condition(Kind kind, String message, String wayOut) {
+public record Condition(Kind kind, String message, String fix) {
     @Override
     public String toString() {
-        return message + ". To fix: " + wayOut;
+        return message + ". To fix: " + fix;
     }
 
     public enum Kind {

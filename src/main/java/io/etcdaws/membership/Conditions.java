@@ -91,7 +91,7 @@ public final class Conditions {
 
     private void checkNoQuorum(ClusterView view) {
         List<Member> missing = view.voters().stream()
-                .filter(voter -> Removal.isDark(voter, view))
+                .filter(voter -> Removal.isUnresponsive(voter, view))
                 .toList();
         List<Member> gone = missing.stream().filter(this::isGone).toList();
         int voters = view.voters().size();
@@ -148,7 +148,7 @@ public final class Conditions {
             add(
                     Kind.SEVERAL_CLUSTERS,
                     "group " + group.name() + " has members of more than one cluster: " + ids(clusters),
-                    FoundClusters.WAY_OUT_OF_SEVERAL);
+                    FoundClusters.FIX_FOR_SEVERAL);
         }
     }
 
@@ -198,7 +198,7 @@ public final class Conditions {
 
     private void checkForeignMember(Member member, ClusterView view) {
         Optional<Sighting> sighting = observation.sightingOf(member);
-        if (sighting.filter(known -> Removal.foreign(member, known)).isPresent()) {
+        if (sighting.filter(known -> Removal.isForeign(member, known)).isPresent()) {
             add(
                     Kind.FOREIGN_MEMBER,
                     member + " belongs to no instance",
@@ -314,7 +314,7 @@ public final class Conditions {
         }
     }
 
-    private void add(Kind kind, String message, String wayOut) {
-        conditions.add(new Condition(kind, message, wayOut));
+    private void add(Kind kind, String message, String fix) {
+        conditions.add(new Condition(kind, message, fix));
     }
 }

@@ -31,9 +31,9 @@ public final class Decider {
     private Decision decideForMember(FoundClusters found) {
         return Restoring.decide(found, observation, policy)
                 .or(() -> Leaving.decideIfTerminating(found, observation, policy))
-                .or(() -> Restart.refuseDataWithoutLog(observation.dataDirectory()))
-                .or(() -> Restart.refuseCopiedData(observation))
-                .or(() -> Restart.stopDuplicateMember(observation, policy))
+                .or(() -> OwnData.refuseDataWithoutLog(observation.dataDirectory()))
+                .or(() -> OwnData.refuseCopiedData(observation))
+                .or(() -> OwnData.stopDuplicateMember(observation, policy))
                 .or(() -> OldData.decide(found, observation, policy))
                 .or(() -> refuseSeveralClusters(found))
                 .or(() -> GroupLoss.decide(observation, policy))
@@ -74,7 +74,7 @@ public final class Decider {
             case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> decideForSeveralClusters(found);
             case NOTHING ->
                 observation.dataDirectory().holdsData()
-                        ? restart("no other etcd answers")
+                        ? startWithOwnData("no other etcd answers")
                         : Forming.decide(observation, policy);
         };
     }
@@ -84,7 +84,8 @@ public final class Decider {
         if (own.isEmpty()) {
             Optional<ClusterId> ofData = observation.dataDirectory().cluster();
             return ofData.isPresent() && !ofData.get().equals(view.id())
-                    ? restart("this group runs cluster " + view.id() + ", but the data belongs to another cluster that is not known to be replaced")
+                    ? startWithOwnData("this group runs cluster " + view.id()
+                            + ", but the data belongs to another cluster that is not known to be replaced")
                     : Joining.decide(view, observation, policy);
         }
         if (!own.get().started() && !observation.dataDirectory().isOf(own.get())) {
@@ -116,7 +117,7 @@ public final class Decider {
         String lost = "this node's data directory is empty, but the cluster still lists it as a member";
         // Only a refused connection proves that no etcd runs here. Silence means that it hangs.
         PeerState here = observation.ownEtcd();
-        if (!(here instanceof NotServing) || !Removal.isDark(own, view)) {
+        if (!(here instanceof NotServing) || !Removal.isUnresponsive(own, view)) {
             return Wait.untilSafe(
                     "etcd on this node to stop",
                     here instanceof Serving
@@ -208,13 +209,13 @@ public final class Decider {
                                 Describe.member(member, view))));
     }
 
-    private Decision restart(String why) {
-        return Restart.decide(why, observation, policy);
+    private Decision startWithOwnData(String why) {
+        return OwnData.decide(why, observation, policy);
     }
 
     private Decision decideWithoutQuorum(ClusterView view) {
         if (observation.dataDirectory().holdsData()) {
-            return restart("its cluster has no quorum until more members start");
+            return startWithOwnData("its cluster has no quorum until more members start");
         }
         Optional<Member> own = Self.in(view, observation);
         // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
@@ -235,16 +236,17 @@ public final class Decider {
 
     private Decision waitForQuorum(ClusterView view, Optional<Member> own) {
         boolean unseenData = own.isPresent() && observation.dataDirectory().isUnknown();
-        String wayOut = "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"
-                + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
+        String fix =
+                "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"
+                        + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
         String why = "cluster " + view.id() + " has no quorum, so no node can join it";
         return Wait.untilSafe(
-                "the cluster to regain quorum", wayOut, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
+                "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
     }
 
     private Decision waitForReliableList(ClusterId cluster) {
         if (observation.dataDirectory().holdsData()) {
-            return restart("no reliable member list was found");
+            return startWithOwnData("no reliable member list was found");
         }
         return Wait.untilSafe(
                 "a reliable member list: the leader's, or one that a majority of the members agrees on",
@@ -257,12 +259,12 @@ public final class Decider {
         boolean starts =
                 policy.role() == Role.MEMBER && !observation.continuity().settled();
         if (starts && observation.dataDirectory().holdsData()) {
-            return restart("the group has members of more than one cluster");
+            return startWithOwnData("the group has members of more than one cluster");
         }
-        String wayOut = FoundClusters.WAY_OUT_OF_SEVERAL;
+        String fix = FoundClusters.FIX_FOR_SEVERAL;
         Reason reason = Rule.SEVERAL_CLUSTERS.because(
                 "the group has members of more than one cluster: " + found.ids(), Describe.peers(observation));
-        return found.serves() ? new Refuse(wayOut, reason) : Wait.untilSafe("one cluster with quorum", wayOut, reason);
+        return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
     }
 
     private Decision followMembers(FoundClusters found) {

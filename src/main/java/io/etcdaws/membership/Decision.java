@@ -18,7 +18,7 @@ public sealed interface Decision {
     }
 
     /** What an operator can do so that another decision follows; empty if nothing. */
-    default String wayOut() {
+    default String fix() {
         return "";
     }
 
@@ -54,7 +54,7 @@ public sealed interface Decision {
 
         R on(HoldLifecycle hold);
 
-        R on(LeaveToOther left);
+        R on(WaitForOtherNode left);
 
         R on(Wait wait);
 
@@ -214,9 +214,9 @@ public sealed interface Decision {
      * Extend the lifecycle action that holds this instance.
      *
      * @param waitingFor what must happen first
-     * @param wayOut what an operator can do
+     * @param fix what an operator can do
      */
-    record HoldLifecycle(Transition transition, String waitingFor, String wayOut, Reason reason) implements Decision {
+    record HoldLifecycle(Transition transition, String waitingFor, String fix, Reason reason) implements Decision {
         @Override
         public String summary() {
             return switch (transition) {
@@ -241,7 +241,7 @@ public sealed interface Decision {
      *
      * @param to the member on that node
      */
-    record LeaveToOther(MembershipChange change, Member to, Reason reason) implements Decision {
+    record WaitForOtherNode(MembershipChange change, Member to, Reason reason) implements Decision {
         @Override
         public String summary() {
             return "wait for " + to + " to " + change;
@@ -263,11 +263,11 @@ public sealed interface Decision {
      *
      * @param waitingFor what must happen first
      * @param until what ends the wait
-     * @param wayOut what an operator can do; empty if nothing
+     * @param fix what an operator can do; empty if nothing
      */
-    record Wait(String waitingFor, Until until, String wayOut, Reason reason) implements Decision {
-        static Wait untilSafe(String waitingFor, String wayOut, Reason reason) {
-            return new Wait(waitingFor, Until.SAFE, wayOut, reason);
+    record Wait(String waitingFor, Until until, String fix, Reason reason) implements Decision {
+        static Wait untilSafe(String waitingFor, String fix, Reason reason) {
+            return new Wait(waitingFor, Until.SAFE, fix, reason);
         }
 
         static Wait forOthers(String waitingFor, Reason reason) {
@@ -297,9 +297,9 @@ public sealed interface Decision {
     /**
      * To continue would risk data or quorum, and waiting does not help.
      *
-     * @param wayOut what an operator can do
+     * @param fix what an operator can do
      */
-    record Refuse(String wayOut, Reason reason) implements Decision {
+    record Refuse(String fix, Reason reason) implements Decision {
         @Override
         public String summary() {
             return "stop and ask for an operator";

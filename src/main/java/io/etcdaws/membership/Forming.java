@@ -128,10 +128,10 @@ record Forming(Observation observation, Policy policy) {
         }
         ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
         Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get());
-        String wayOut = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
+        String fix = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
                 + " group's tag (group.cluster-tag) to \"" + tag + "\"";
         boolean refused = observation.continuity().tagRefused();
-        return Optional.of(refused ? new Refuse(wayOut, reason) : new WriteTag(tag, reason));
+        return Optional.of(refused ? new Refuse(fix, reason) : new WriteTag(tag, reason));
     }
 
     /** Starts etcd if the node may have data that is not visible. */
@@ -148,12 +148,13 @@ record Forming(Observation observation, Policy policy) {
         String why = hadCluster
                 ? "it was a member before, and its group has had a cluster"
                 : "this instance is terminating, and may have data that is needed";
-        return Optional.of(Restart.decide(why, observation, policy));
+        return Optional.of(OwnData.decide(why, observation, policy));
     }
 
     private Decision awaitMember(String cluster, String evidence) {
-        String repair = "start a node that has the cluster's data, or restore a snapshot. To give up the data, run on one node:"
-                + " etcd-aws --once --force-new-cluster " + cluster;
+        String repair =
+                "start a node that has the cluster's data, or restore a snapshot. To give up the data, run on one node:"
+                        + " etcd-aws --once --force-new-cluster " + cluster;
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
@@ -193,8 +194,8 @@ record Forming(Observation observation, Policy policy) {
         if (rejecting.isEmpty()) {
             return Optional.of(Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason));
         }
-        String wayOut = "correct etcd.tls.*, etcd.client-scheme, etcd.username or etcd.api here, or etcd there";
-        return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), wayOut, reason));
+        String fix = "correct etcd.tls.*, etcd.client-scheme, etcd.username or etcd.api here, or etcd there";
+        return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), fix, reason));
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param view the cluster, if there is one and it has a member list
  */
 record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView> view) {
-    static final String WAY_OUT_OF_SEVERAL =
+    static final String FIX_FOR_SEVERAL =
             "find out which cluster has the data that you need, and stop etcd on the members of the others";
 
     enum Kind {

@@ -64,7 +64,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
         String why = "cluster " + view.id() + " serves, but the group also has members of another cluster";
         return Optional.of(Wait.untilSafe(
                 "one cluster with quorum",
-                FoundClusters.WAY_OUT_OF_SEVERAL,
+                FoundClusters.FIX_FOR_SEVERAL,
                 Rule.SEVERAL_CLUSTERS.because(why, Describe.peers(observation))));
     }
 
@@ -96,7 +96,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 case REMOVE -> {
                     String why = verdict.text() + ", and this node cannot join while the member is listed";
                     Reason reason = Rule.REMOVE_DEAD_MEMBER.because(why, verdict.evidence());
-                    return Optional.of(new ChangeMembership(new Remove(member, verdict.mayBeCutOff()), view, reason));
+                    return Optional.of(new ChangeMembership(new Remove(member, verdict.mayBeIsolated()), view, reason));
                 }
             }
         }

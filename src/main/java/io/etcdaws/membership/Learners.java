@@ -49,7 +49,7 @@ record Learners(ClusterView view, Observation observation, Duration timeout) {
     List<Member> ours() {
         return view.members().stream()
                 .filter(Member::learner)
-                .filter(learner -> !Removal.foreign(learner, observation))
+                .filter(learner -> !Removal.isForeign(learner, observation))
                 .toList();
     }
 }

@@ -96,7 +96,7 @@ public final class Leaving {
             ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
             Optional<Member> own = Self.in(view, observation)
-                    .filter(member -> Restart.servesElsewhere(observation).isEmpty());
+                    .filter(member -> OwnData.servesElsewhere(observation).isEmpty());
             if (own.isPresent()) {
                 return leave(own.get(), view);
             }
@@ -109,9 +109,9 @@ public final class Leaving {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
         boolean mayStart =
-                Restart.refuseDataWithoutLog(observation.dataDirectory()).isEmpty();
+                OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty();
         if (mayHoldData() && mayStart && !observation.continuity().settled()) {
-            return Restart.decide("this instance is terminating, but a quorum may need its data", observation, policy);
+            return OwnData.decide("this instance is terminating, but a quorum may need its data", observation, policy);
         }
         String why = found.isSeveral()
                 ? "the group has members of more than one cluster: " + found.ids()
@@ -243,12 +243,12 @@ public final class Leaving {
 
     /** Waits, and delays the termination of this instance meanwhile if a hook allows that. */
     static Decision waitAndExtendHook(
-            String waitingFor, String wayOut, Reason reason, Observation observation, Policy policy) {
+            String waitingFor, String fix, Reason reason, Observation observation, Policy policy) {
         return policy.periodic().isPresent()
                         && observation.waitsAt(Transition.TERMINATING)
                         && observation.group().desiredCapacity() > 0
-                ? new HoldLifecycle(Transition.TERMINATING, waitingFor, wayOut, reason)
-                : Wait.untilSafe(waitingFor, wayOut, reason);
+                ? new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, reason)
+                : Wait.untilSafe(waitingFor, fix, reason);
     }
 
     /** Whether a hook may delay the termination. The group's answer may be older than the notice. */

@@ -1,9 +1,11 @@
 package io.etcdaws.membership;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A change of the membership. */
 public sealed interface MembershipChange {
@@ -20,7 +22,20 @@ public sealed interface MembershipChange {
     <R> R accept(Visitor<R> visitor);
 
     /** One word for metrics and audit records. */
-    String kind();
+    default String kind() {
+        return kindOf(getClass());
+    }
+
+    /** The kinds of all changes. */
+    static List<String> kinds() {
+        return Stream.of(MembershipChange.class.getPermittedSubclasses())
+                .map(MembershipChange::kindOf)
+                .toList();
+    }
+
+    private static String kindOf(Class<?> change) {
+        return change.getSimpleName().toLowerCase(Locale.ROOT);
+    }
 
     /** The member that is changed; empty for a new one, which has no id yet. */
     Optional<MemberId> changedMember();
@@ -43,11 +58,6 @@ public sealed interface MembershipChange {
 
     /** Adds a member that has not started yet. */
     record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
-        @Override
-        public String kind() {
-            return "add";
-        }
-
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.empty();
@@ -86,9 +96,9 @@ public sealed interface MembershipChange {
     /**
      * Removes a member. Its data must not be used again.
      *
-     * @param mayBeCutOff whether the member may still serve, and only this node cannot reach it
+     * @param mayBeIsolated whether the member may still serve, and only this node cannot reach it
      */
-    record Remove(Member member, boolean mayBeCutOff) implements MembershipChange {
+    record Remove(Member member, boolean mayBeIsolated) implements MembershipChange {
         public Remove(Member member) {
             this(member, false);
         }
@@ -101,11 +111,6 @@ public sealed interface MembershipChange {
          */
         public boolean mayServe(OptionalLong before, OptionalLong after) {
             return before.isEmpty() || !after.equals(before);
-        }
-
-        @Override
-        public String kind() {
-            return "remove";
         }
 
         @Override
@@ -143,11 +148,6 @@ public sealed interface MembershipChange {
     /** Makes a learner a voter. */
     record Promote(Member member) implements MembershipChange {
         @Override
-        public String kind() {
-            return "promote";
-        }
-
-        @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
         }
@@ -184,11 +184,6 @@ public sealed interface MembershipChange {
      * 3.6.11).
      */
     record Update(Member member, PeerUrl peerUrl) implements MembershipChange {
-        @Override
-        public String kind() {
-            return "update";
-        }
-
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());

@@ -97,7 +97,7 @@ final class PeriodicRules {
             Verdict verdict = Removal.judge(member, view, observation, policy);
             if (verdict.kind() == Verdict.Kind.REMOVE) {
                 return Optional.of(turn.take(
-                        new Remove(member, verdict.mayBeCutOff()),
+                        new Remove(member, verdict.mayBeIsolated()),
                         Rule.REMOVE_DEAD_MEMBER.because(verdict.text(), verdict.evidence())));
             }
         }

@@ -14,9 +14,9 @@ final class Removal {
      *
      * @param text what happened to its instance, or what must happen first
      * @param evidence for a removal: what was seen, one fact per line
-     * @param mayBeCutOff whether the instance may be in another account, and only this node cannot reach it
+     * @param mayBeIsolated whether the instance may be in another account, and only this node cannot reach it
      */
-    record Verdict(Kind kind, String text, List<String> evidence, boolean mayBeCutOff) {
+    record Verdict(Kind kind, String text, List<String> evidence, boolean mayBeIsolated) {
         enum Kind {
             /** The member is not known to be dead. */
             STAYS,
@@ -36,11 +36,11 @@ final class Removal {
 
     static Verdict judge(Member member, ClusterView view, Observation observation, Policy policy) {
         Sighting sighting = observation.sightings().get(member.id());
-        if (sighting == null || foreign(member, sighting) || !isDark(member, view)) {
+        if (sighting == null || isForeign(member, sighting) || !isUnresponsive(member, view)) {
             return Verdict.STAYS;
         }
         Optional<Duration> proof = timeToProve(sighting, policy);
-        if (proof.isEmpty() || mayBeCutOff(member, view, sighting)) {
+        if (proof.isEmpty() || mayBeIsolated(member, view, sighting)) {
             return Verdict.STAYS;
         }
         boolean proven = sighting.lasting().compareTo(proof.get()) >= 0
@@ -71,12 +71,12 @@ final class Removal {
     }
 
     /** Whether no etcd answers as this member. */
-    static boolean isDark(Member member, ClusterView view) {
-        return ClusterFinder.isDark(view.stateOf(member));
+    static boolean isUnresponsive(Member member, ClusterView view) {
+        return ClusterFinder.isUnresponsive(view.stateOf(member));
     }
 
     /** Whether the member may only be isolated from this node: its machine runs and does not refuse connections. */
-    private static boolean mayBeCutOff(Member member, ClusterView view, Sighting sighting) {
+    private static boolean mayBeIsolated(Member member, ClusterView view, Sighting sighting) {
         boolean running = switch (sighting.state()) {
             case PENDING, RUNNING, STOPPING -> true;
             case STOPPED, SHUTTING_DOWN, TERMINATED, NOT_FOUND -> false;
@@ -85,17 +85,17 @@ final class Removal {
     }
 
     /** Whether the member belongs to no instance of this account. Such members are never removed. */
-    static boolean foreign(Member member, Sighting sighting) {
+    static boolean isForeign(Member member, Sighting sighting) {
         return !member.name().isEmpty()
                 && InstanceId.fromName(member.name()).isEmpty()
                 && sighting.instance().isEmpty();
     }
 
     /** The same if EC2 may not have been asked yet. */
-    static boolean foreign(Member member, Observation observation) {
+    static boolean isForeign(Member member, Observation observation) {
         return observation
                 .sightingOf(member)
-                .map(sighting -> foreign(member, sighting))
+                .map(sighting -> isForeign(member, sighting))
                 .orElseGet(() -> !member.name().isEmpty()
                         && InstanceId.fromName(member.name()).isEmpty());
     }

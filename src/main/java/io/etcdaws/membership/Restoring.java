@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.ClusterTag.Restore;
+import io.etcdaws.membership.ClusterTag.PendingRestore;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WriteTag;
@@ -30,7 +30,7 @@ public final class Restoring {
 
     static Optional<Decision> decide(FoundClusters found, Observation observation, Policy policy) {
         Optional<ClusterTag> tag = observation.tag();
-        Optional<Restore> restore = tag.flatMap(ClusterTag::restore);
+        Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
             return Optional.empty();
         }
@@ -50,8 +50,8 @@ public final class Restoring {
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
                         + ", which replaces all data of this group",
                 observation);
-        return Restart.refuseDataWithoutLog(observation.dataDirectory())
-                .or(() -> Restart.refuseCopiedData(observation))
+        return OwnData.refuseDataWithoutLog(observation.dataDirectory())
+                .or(() -> OwnData.refuseCopiedData(observation))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
     }
@@ -60,12 +60,12 @@ public final class Restoring {
         InstanceId restores = tag.restore().orElseThrow().on();
         Optional<ClusterTag> before = cancelled(tag, found);
         if (before.isPresent()) {
-            String why = "the restore on " + restores + " is cancelled, because cluster " + before.get().cluster() + " has quorum";
+            String why = "the restore on " + restores + " is cancelled, because cluster "
+                    + before.get().cluster() + " has quorum";
             return new WriteTag(before.get(), reason(why, observation));
         }
         Reason reason = reason("another cluster serves, and " + restores + " may not be able to reach it", observation);
-        return Wait.untilSafe(
-                "the other cluster to stop", FoundClusters.WAY_OUT_OF_SEVERAL, reason);
+        return Wait.untilSafe("the other cluster to stop", FoundClusters.FIX_FOR_SEVERAL, reason);
     }
 
     /**
@@ -96,7 +96,8 @@ public final class Restoring {
                 : Optional.empty();
     }
 
-    private static Optional<Decision> confirm(ClusterTag tag, Restore restore, Observation observation, Reason reason) {
+    private static Optional<Decision> confirm(
+            ClusterTag tag, PendingRestore restore, Observation observation, Reason reason) {
         InstanceId self = observation.self().id();
         if (!restore.fenced().contains(self)) {
             return Optional.of(
@@ -111,9 +112,9 @@ public final class Restoring {
         if (observation.group().mayReturn(restore.on())) {
             return Optional.of(Wait.forOthers(restored, reason));
         }
-        String wayOut = restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
+        String fix = restore.on() + " is gone, so the restore cannot finish. Begin it again on this node:"
                 + " etcd-aws snapshot restore latest";
-        return Optional.of(Wait.untilSafe(restored, wayOut, reason));
+        return Optional.of(Wait.untilSafe(restored, fix, reason));
     }
 
     private static Reason reason(String why, Observation observation) {
@@ -124,7 +125,7 @@ public final class Restoring {
 
     /** Why no restore may begin on this node, and the way out; empty if it may. */
     public static Optional<Refuse> mayBegin(Observation observation, boolean replace) {
-        Optional<Restore> underWay = observation.tag().flatMap(ClusterTag::restore);
+        Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
                 underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
         if (!observation.isExpected() && !repeated) {
@@ -132,7 +133,7 @@ public final class Restoring {
                     "run the command on an instance that is in service",
                     "this instance is leaving group " + observation.group().name() + ", or is not in it yet"));
         }
-        Optional<Restore> other =
+        Optional<PendingRestore> other =
                 underWay.filter(restore -> !repeated && observation.group().mayReturn(restore.on()));
         if (other.isPresent()) {
             InstanceId on = other.get().on();
@@ -195,7 +196,7 @@ public final class Restoring {
     }
 
     private static boolean mayServe(PeerState state, @Nullable Sighting sighting) {
-        boolean answers = !ClusterFinder.isDark(state) && !state.equals(PeerState.Silent.NOT_ASKED);
+        boolean answers = !ClusterFinder.isUnresponsive(state) && !state.equals(PeerState.Silent.NOT_ASKED);
         boolean exists =
                 sighting != null && !sighting.state().terminal() && sighting.state() != InstanceState.NOT_FOUND;
         return answers || exists;
@@ -228,8 +229,8 @@ public final class Restoring {
                         + String.join(", ", members));
     }
 
-    private static Refuse refuse(String wayOut, String why) {
-        return new Refuse(wayOut, Rule.RESTORE_SNAPSHOT.because(why));
+    private static Refuse refuse(String fix, String why) {
+        return new Refuse(fix, Rule.RESTORE_SNAPSHOT.because(why));
     }
 
     /** The tag that the group has or should have now. A node that cannot write it must not stop anything. */
@@ -251,7 +252,7 @@ public final class Restoring {
                 observation.group().clusters(observation.peers(), observation.self()).stream());
         List<String> replaced =
                 Stream.concat(seen.map(ClusterId::toString), tagged).toList();
-        Restore restore = new Restore(observation.self().id(), List.of(), replace);
+        PendingRestore restore = new PendingRestore(observation.self().id(), List.of(), replace);
         return new ClusterTag(restored.toString(), replaced, true, Optional.of(restore));
     }
 
@@ -331,7 +332,7 @@ public final class Restoring {
      */
     public static Start mayStart(ClusterId restored, Observation observation) {
         Optional<ClusterTag> tag = observation.tag();
-        Optional<Restore> restore = tag.flatMap(ClusterTag::restore);
+        Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.filter(it -> !observation.isSelf(it.on())).isPresent()) {
             return new Start(Start.Kind.OVERTAKEN, List.of(restore.get().on().value()));
         }

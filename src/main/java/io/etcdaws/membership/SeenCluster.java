@@ -5,9 +5,9 @@ import java.util.Optional;
 /**
  * The cluster that a round saw, for reports.
  *
- * @param quorate whether it has quorum; otherwise the member list may be outdated
+ * @param hasQuorum whether it has quorum; otherwise the member list may be outdated
  */
-public record SeenCluster(ClusterView view, boolean quorate) {
+public record SeenCluster(ClusterView view, boolean hasQuorum) {
     /** Empty if there is no cluster, more than one, or no reliable member list. */
     public static Optional<SeenCluster> in(Observation observation) {
         FoundClusters found = ClusterFinder.find(observation);

@@ -24,8 +24,8 @@ public record SnapshotTurn(int rank, boolean eligible) {
                 .flatMap(identity -> order.stream()
                         .filter(member -> member.id().equals(identity.member()))
                         .findFirst());
-        // A member that is cut off may have old data, so all others come first.
-        int others = cluster.filter(it -> !it.quorate())
+        // An isolated member may have old data, so all others come first.
+        int others = cluster.filter(it -> !it.hasQuorum())
                 .map(it -> it.view().voters().size())
                 .orElse(0);
         return new SnapshotTurn(own.map(order::indexOf).orElse(order.size()) + others, own.isPresent());

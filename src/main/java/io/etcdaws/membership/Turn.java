@@ -2,8 +2,8 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.Decision.ChangeMembership;
-import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Policy.Periodic;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ record Turn(Member own, ClusterView view, Observation observation, Periodic peri
         return order().stream()
                 .filter(member -> !member.equals(own))
                 .findFirst()
-                .<Decision>map(other -> new LeaveToOther(change, other, reason))
+                .<Decision>map(other -> new WaitForOtherNode(change, other, reason))
                 .orElseGet(() -> Wait.forOthers("another node to " + change, reason));
     }
 

@@ -41,9 +41,7 @@ public final class Upgrade {
         }
         if (upgrade.checks.isEmpty()) {
             upgrade.checks.add(new Check(
-                    "upgrade",
-                    "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md",
-                    Optional.empty()));
+                    "upgrade", "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md", Optional.empty()));
         }
         return upgrade.checks;
     }

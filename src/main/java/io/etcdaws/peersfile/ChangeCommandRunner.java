@@ -24,7 +24,7 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
      *
      * @param replyTo receives the result of the next run
      */
-    public record Run(ActorRef<Result> replyTo) implements Command {}
+    public record Execute(ActorRef<Result> replyTo) implements Command {}
 
     private record Ended(Result result) implements Command {}
 
@@ -48,13 +48,13 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Run.class, this::onRun)
+                .onMessage(Execute.class, this::onRun)
                 .onMessage(Ended.class, this::onEnded)
                 .onSignal(PostStop.class, this::onPostStop)
                 .build();
     }
 
-    private Behavior<Command> onRun(Run run) {
+    private Behavior<Command> onRun(Execute run) {
         waiting.add(run.replyTo());
         if (running.isEmpty()) {
             begin();

@@ -14,7 +14,7 @@ public final class PeersFileWriter {
     public record Write(InitialCluster cluster, ActorRef<Result> replyTo) implements Command {}
 
     /** Checks whether the file is writable. The result is {@code UNCHANGED} if it is. */
-    public record Check(ActorRef<Result> replyTo) implements Command {}
+    public record CheckWritable(ActorRef<Result> replyTo) implements Command {}
 
     /** What happened to the file, and a message for the operator. After a failure, the old content may still be there. */
     public record Result(Status status, String message) {}
@@ -33,7 +33,7 @@ public final class PeersFileWriter {
                     write.replyTo().tell(write(file, settings, write.cluster()));
                     return Behaviors.same();
                 })
-                .onMessage(Check.class, check -> {
+                .onMessage(CheckWritable.class, check -> {
                     check.replyTo().tell(check(file, settings));
                     return Behaviors.same();
                 })

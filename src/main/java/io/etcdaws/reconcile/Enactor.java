@@ -11,13 +11,13 @@ import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
-import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Visitor;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.Describe;
@@ -26,8 +26,8 @@ import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.State;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.OwnData;
 import io.etcdaws.membership.Policy.Role;
-import io.etcdaws.membership.Restart;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
@@ -132,7 +132,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             }
             return rounds.isFinishing() ? rounds.finish() : Behaviors.same();
         });
-        services.changeCommand().get().tell(new ChangeCommandRunner.Run(replyTo));
+        services.changeCommand().get().tell(new ChangeCommandRunner.Execute(replyTo));
         return run.isPeriodic() ? onFileInPlace(written) : Behaviors.same();
     }
 
@@ -145,7 +145,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             log.info("{}; checking the cluster every {} from now on", result, interval);
         }
         run.situation().settled = true;
-        if (rounds.observation().filter(Restart::isInUse).isPresent()) {
+        if (rounds.observation().filter(OwnData::isInUse).isPresent()) {
             services.blocking().execute(this::claimData);
         }
         boolean nothingLeft = rounds.decision().orElse(null) instanceof Converged
@@ -221,7 +221,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             case WRITTEN, UNCHANGED -> apply(change);
             case FAILED -> fail(ExitCode.PEERS_FILE, result.message());
         });
-        services.writer().tell(new PeersFileWriter.Check(replyTo));
+        services.writer().tell(new PeersFileWriter.CheckWritable(replyTo));
         return Behaviors.same();
     }
 
@@ -230,7 +230,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             if (wasTried(outcome)) {
                 Audit audit = new Audit(services.clock().toWallClock(run.now()), seen().self(), change, outcome);
                 AUDIT.info("audit {}", audit.toJson());
-                services.listener().changed(audit);
+                services.listener().onChangeTried(audit);
             }
             return onOutcome(outcome);
         });
@@ -341,7 +341,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
     // Nothing to do.
 
     @Override
-    public Behavior<Command> on(LeaveToOther left) {
+    public Behavior<Command> on(WaitForOtherNode left) {
         return rounds.waitFor(left.to() + " to " + left.change());
     }
 

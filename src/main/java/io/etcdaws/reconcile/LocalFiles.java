@@ -49,7 +49,7 @@ public interface LocalFiles {
         }
     }
 
-    Contents look();
+    Contents inspect();
 
     /**
      * Also loads the current certificates and password for the etcd client.

@@ -1,6 +1,5 @@
 package io.etcdaws.reconcile;
 
-import java.util.Locale;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -86,7 +86,7 @@ final class Narrator {
                                 wait.waitingFor(),
                                 reason.why(),
                                 reason.rule(),
-                                wait.wayOut().isEmpty() ? "" : ". To fix: " + wait.wayOut());
+                                wait.fix().isEmpty() ? "" : ". To fix: " + wait.fix());
             }
         } else if (decided.progress() == Progress.NOTHING_TO_DO) {
             if (decision.isNew(decided.summary())) {
@@ -112,7 +112,8 @@ final class Narrator {
     void logConditions(List<Condition> conditions) {
         conditions.stream()
                 .filter(condition -> !conditionsBefore.contains(condition))
-                .forEach(condition -> log.warn("{} (condition {})", condition, condition.kind().name().toLowerCase(Locale.ROOT)));
+                .forEach(condition -> log.warn(
+                        "{} (condition {})", condition, condition.kind().name().toLowerCase(Locale.ROOT)));
         conditionsBefore.stream()
                 .filter(condition -> !conditions.contains(condition))
                 .forEach(condition -> log.info("resolved: {}", condition.message()));

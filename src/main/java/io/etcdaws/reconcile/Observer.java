@@ -31,11 +31,11 @@ import org.slf4j.LoggerFactory;
 public final class Observer {
     private static final Logger log = LoggerFactory.getLogger(Observer.class);
 
-    public record Sources(ActorRef<GroupScanner.Command> groupScanner, EtcdClient etcd, Duration probeTimeout) {}
+    public record Inputs(ActorRef<GroupScanner.Command> groupScanner, EtcdClient etcd, Duration probeTimeout) {}
 
     private final Run run;
     private final Mailbox mailbox;
-    private final Sources sources;
+    private final Inputs sources;
     private final ObservationDraft draft;
     private final Recheck recheck;
     private final Supplier<Behavior<Command>> done;

@@ -7,8 +7,8 @@ import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Node;
+import io.etcdaws.membership.OwnData;
 import io.etcdaws.membership.PeersFileState;
-import io.etcdaws.membership.Restart;
 import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.reconcile.Reconciler.Command;
 import java.time.Duration;
@@ -56,8 +56,8 @@ record OwnDataStart(Run run, Enactor enactor, LocalFiles.Contents files, Supplie
         Optional<Decision> decided = situation.instance.flatMap(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
             Optional<ClusterTag> tag = situation.group.flatMap(Group::clusterTag);
-            var known = new Restart.Known(instance, self, files.dataDirectory(), peersFile, tag, etcdEndedEarly);
-            return Restart.decideWithoutPeers(known, run.policy());
+            var known = new OwnData.Known(instance, self, files.dataDirectory(), peersFile, tag, etcdEndedEarly);
+            return OwnData.decideWithoutPeers(known, run.policy());
         });
         if (decided.isEmpty()) {
             return otherwise.get();

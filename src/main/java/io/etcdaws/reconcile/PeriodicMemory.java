@@ -2,7 +2,7 @@ package io.etcdaws.reconcile;
 
 import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.LeaveToOther;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.GroupLoss;
 import io.etcdaws.membership.Instance;
@@ -22,14 +22,14 @@ import java.util.stream.Collectors;
 /**
  * What periodic mode knows from earlier rounds. Immutable.
  *
- * @param believed the expected instances in the last answer that counts
+ * @param confirmed the expected instances in the last answer that counts
  * @param lost instances that disappeared at once and are not confirmed to be gone
  * @param learners the progress of each learner
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
  */
 record PeriodicMemory(
-        Set<InstanceId> believed,
+        Set<InstanceId> confirmed,
         Map<InstanceId, Sighting> lost,
         Map<MemberId, Progress> learners,
         Optional<Overdue> overdue,
@@ -43,7 +43,7 @@ record PeriodicMemory(
     record Progress(long index, Instant since) {}
 
     PeriodicMemory {
-        believed = Set.copyOf(believed);
+        confirmed = Set.copyOf(confirmed);
         lost = Map.copyOf(lost);
         learners = Map.copyOf(learners);
     }
@@ -54,7 +54,7 @@ record PeriodicMemory(
 
     /** The expected instances that disappeared; empty if there is only one, which is normal. */
     Set<InstanceId> lostBy(Group group) {
-        Set<InstanceId> gone = new HashSet<>(believed);
+        Set<InstanceId> gone = new HashSet<>(confirmed);
         gone.removeAll(expected(group));
         return gone.size() > 1 ? gone : Set.of();
     }
@@ -71,11 +71,11 @@ record PeriodicMemory(
         }
         return GroupLoss.confirmed(missing, policy)
                 ? new PeriodicMemory(expected(group), Map.of(), learners, overdue, untaggedSince)
-                : new PeriodicMemory(believed, missing, learners, overdue, untaggedSince);
+                : new PeriodicMemory(confirmed, missing, learners, overdue, untaggedSince);
     }
 
     PeriodicMemory withTag(boolean tagged) {
-        return new PeriodicMemory(believed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
+        return new PeriodicMemory(confirmed, lost, learners, overdue, tagged ? Optional.empty() : untaggedSince);
     }
 
     private Sighting sighting(InstanceId id, Optional<Sighting> read) {
@@ -96,15 +96,15 @@ record PeriodicMemory(
             Progress before = learners.get(learner);
             progress.put(learner, before != null && seen <= before.index() ? before : new Progress(seen, now));
         });
-        return new PeriodicMemory(believed, lost, progress, overdue, untaggedSince);
+        return new PeriodicMemory(confirmed, lost, progress, overdue, untaggedSince);
     }
 
     PeriodicMemory withDecision(Decision decision, Instant now) {
-        return new PeriodicMemory(believed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
+        return new PeriodicMemory(confirmed, lost, learners, overdue(decision, now), untaggedSince(decision, now));
     }
 
     private Optional<Overdue> overdue(Decision decision, Instant now) {
-        return decision instanceof LeaveToOther left
+        return decision instanceof WaitForOtherNode left
                 ? overdue.filter(known -> known.change().equals(left.change()))
                         .or(() -> Optional.of(new Overdue(left.change(), now)))
                 : Optional.empty();

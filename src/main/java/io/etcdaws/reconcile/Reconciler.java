@@ -69,7 +69,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     public record Services(
             ActorRef<MetadataReader.Command> metadata,
             Function<ActorRef<NoticeWatcher.Event>, Behavior<NoticeWatcher.Command>> notices,
-            Observer.Sources observing,
+            Observer.Inputs observing,
             Function<Node, Behavior<MembershipChanger.Command>> changer,
             GroupActions group,
             ActorRef<PeersFileWriter.Command> writer,
@@ -159,7 +159,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         rounds.begin();
         if (mayStartWithOwnData()) {
             // Own data needs no certificates to start.
-            readFiles(services.files()::look, this::startWithOwnData);
+            readFiles(services.files()::inspect, this::startWithOwnData);
         } else {
             readMetadata();
         }

@@ -17,7 +17,7 @@ public interface RoundListener {
     void ended(Round round);
 
     /** A membership change was tried. */
-    default void changed(Audit audit) {}
+    default void onChangeTried(Audit audit) {}
 
     /** Passes on each round's observation, if it is complete. */
     static RoundListener ofObservations(Consumer<Observation> observer) {
@@ -45,8 +45,8 @@ public interface RoundListener {
             }
 
             @Override
-            public void changed(Audit audit) {
-                each.forEach(listener -> listener.changed(audit));
+            public void onChangeTried(Audit audit) {
+                each.forEach(listener -> listener.onChangeTried(audit));
             }
         };
     }

@@ -31,7 +31,7 @@ public record RunResult(
     }
 
     static RunResult refused(Refuse refusal) {
-        return new RunResult(ExitCode.REFUSED, refused(refusal.reason(), refusal.wayOut()));
+        return new RunResult(ExitCode.REFUSED, refused(refusal.reason(), refusal.fix()));
     }
 
     static RunResult bug(String what) {
@@ -44,7 +44,7 @@ public record RunResult(
 
     static RunResult timedOut(Duration timeout, Optional<Decision> last, String doing) {
         if (last.orElse(null) instanceof Wait wait && wait.until() == Until.SAFE) {
-            return new RunResult(ExitCode.REFUSED, after(timeout) + refused(wait.reason(), wait.wayOut()));
+            return new RunResult(ExitCode.REFUSED, after(timeout) + refused(wait.reason(), wait.fix()));
         }
         if (last.isEmpty()) {
             // Probes of peers take seconds, so a first round can only wait for AWS.
@@ -66,9 +66,9 @@ public record RunResult(
         return "timed out after " + Describe.duration(timeout) + ": ";
     }
 
-    private static String refused(Reason reason, String wayOut) {
+    private static String refused(Reason reason, String fix) {
         return reason.why() + " (rule " + reason.rule() + ")"
                 + (reason.evidence().isEmpty() ? "" : ". Seen: " + String.join("; ", reason.evidence()))
-                + ". To fix: " + wayOut;
+                + ". To fix: " + fix;
     }
 }

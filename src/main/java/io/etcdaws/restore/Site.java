@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 /** What a restore needs from AWS, the peers and the operator. All methods block. */
 public interface Site {
     /** Observes the group, its peers and this node as they are now. */
-    Observation look() throws CommandFailed;
+    Observation observe() throws CommandFailed;
 
     void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
 

@@ -106,6 +106,6 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
     }
 
     private void showOutput(String line) {
-        reporter.tell(Topic.ANSWER, "  " + line);
+        reporter.report(Topic.ANSWER, "  " + line);
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.Watcher.EtcdStatus;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.util.Optional;
@@ -20,7 +20,7 @@ record NodeState(
         int starts,
         NodeStatus status,
         Optional<EtcdStatus> etcdStatus) {
-    Optional<Round> latest() {
+    Optional<ReportedRound> latest() {
         return status.rounds().stream().reduce((older, newer) -> newer);
     }
 

@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param history the newest round first
  */
-record NodeStatus(List<Round> history, @Nullable Decision decision, List<Condition> conditions) {
+record NodeStatus(
+        List<ReportedRound> history, @Nullable ReportedDecision decision, List<ReportedCondition> conditions) {
     static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of());
 
-    record Decision(
-            String why, List<String> evidence, @Nullable String wayOut) {}
+    record ReportedDecision(
+            String why, List<String> evidence, @Nullable String fix) {}
 
-    record Condition(String kind, String message, String wayOut) {}
+    record ReportedCondition(String kind, String message, String fix) {}
 
     /** Identified by its number, because the reported times may change. */
-    record Round(
+    record ReportedRound(
             long number, String rule, String decision, String why, String result, boolean failed, boolean converged) {
         /** The decision, or what went wrong. */
         String what() {
@@ -30,21 +31,21 @@ record NodeStatus(List<Round> history, @Nullable Decision decision, List<Conditi
         }
 
         /** Whether both decided the same for the same reason, even if a countdown in the text has moved. */
-        boolean decidesLike(Round other) {
+        boolean decidesLike(ReportedRound other) {
             return rule.equals(other.rule) && (why.isEmpty() ? what().equals(other.what()) : why.equals(other.why));
         }
     }
 
     /** The oldest first, without those that only waited for another process. */
-    List<Round> rounds() {
-        List<Round> rounds = new ArrayList<>(history);
+    List<ReportedRound> rounds() {
+        List<ReportedRound> rounds = new ArrayList<>(history);
         rounds.removeIf(round -> round.decision().isEmpty() && !round.failed());
         Collections.reverse(rounds);
         return rounds;
     }
 
     /** The reason, followed by the facts. These are only known of the latest round. */
-    List<String> evidence(Round round) {
+    List<String> evidence(ReportedRound round) {
         List<String> facts = decision != null && round.equals(history.get(0)) ? decision.evidence() : List.of();
         Stream<String> why = Stream.of(round.why()).filter(it -> !it.isEmpty());
         return Stream.concat(why, facts.stream()).toList();
@@ -55,9 +56,9 @@ record NodeStatus(List<Round> history, @Nullable Decision decision, List<Conditi
         Stream<Problem> found = conditions.stream()
                 // The sandbox reports a frozen etcd itself, with its own command.
                 .filter(it -> !it.kind().equals("etcd-hangs"))
-                .map(it -> new Problem(it.message(), it.wayOut()));
+                .map(it -> new Problem(it.message(), it.fix()));
         Stream<Problem> waiting = Stream.ofNullable(decision)
-                .map(it -> new Problem(it.why(), Objects.toString(it.wayOut(), "")))
+                .map(it -> new Problem(it.why(), Objects.toString(it.fix(), "")))
                 .filter(problem -> stuck && !problem.fix().isEmpty());
         return Stream.concat(found, waiting);
     }

@@ -7,23 +7,23 @@ import java.util.List;
 
 /** Sends the same messages to the terminal and the web page. Thread-safe. */
 record Reporter(Terminal terminal, Journal journal) {
-    void tell(Topic topic, String text) {
-        tell(topic, text, "", List.of());
+    void report(Topic topic, String text) {
+        report(topic, text, "", List.of());
     }
 
-    void tell(Topic topic, String text, String rule, List<String> evidence) {
-        terminal.tell(text);
+    void report(Topic topic, String text, String rule, List<String> evidence) {
+        terminal.print(text);
         journal.add(Instant.now(), topic, text, rule, evidence);
     }
 
     /** Repeats a command that is carried out. */
     void echo(String command) {
-        terminal.tell("> " + command);
+        terminal.print("> " + command);
         journal.add(Instant.now(), Topic.COMMAND, command);
     }
 
     void explain(String text) {
-        terminal.tell("== " + text);
+        terminal.print("== " + text);
         journal.add(Instant.now(), Topic.STORY, text);
     }
 

@@ -125,7 +125,7 @@ public final class Sandbox {
             loop();
             return End.DONE;
         } catch (SandboxException e) {
-            terminal.tell(String.valueOf(e.getMessage()));
+            terminal.print(String.valueOf(e.getMessage()));
             if (!terminal.isLive()) {
                 terminal.print(Screen.state(state));
             }
@@ -136,8 +136,8 @@ public final class Sandbox {
     }
 
     private void welcome() {
-        reporter.tell(Topic.GROUP, runner.greeting());
-        terminal.tell("see it in a browser: " + page);
+        reporter.report(Topic.GROUP, runner.greeting());
+        terminal.print("see it in a browser: " + page);
         if (terminal.isLive()) {
             WebServer.open(page);
         }
@@ -157,7 +157,7 @@ public final class Sandbox {
             }
             terminal.draw(state);
             if (terminal.isQuiet()) {
-                terminal.tell(client.summary());
+                terminal.print(client.summary());
             }
             // People want to see at once what a command does.
             Thread.sleep(command.isPresent() ? 0 : TURN_MILLIS);

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.util.List;
 import java.util.stream.Stream;
@@ -65,7 +65,7 @@ record SandboxState(int desired, boolean refreshing, List<NodeState> nodes, List
     private static boolean isInOrder(NodeState node) {
         return node.instance().inService()
                 && node.serves()
-                && node.latest().filter(Round::converged).isPresent();
+                && node.latest().filter(ReportedRound::converged).isPresent();
     }
 
     /** The nodes that a command names. */

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.view.Event.Topic;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ final class SandboxTimeline {
     private final Reporter reporter;
     private SandboxState before;
     private Quorum quorum = Quorum.NOT_YET;
-    private final Map<String, Round> lastRounds = new HashMap<>();
+    private final Map<String, ReportedRound> lastRounds = new HashMap<>();
 
     /** The number of the last known round, by node and start of its etcd-aws. */
     private final Map<String, Long> known = new HashMap<>();
@@ -34,23 +34,23 @@ final class SandboxTimeline {
 
     void follow(SandboxState now) {
         if (now.desired() != before.desired()) {
-            reporter.tell(Topic.GROUP, "the group's desired capacity is " + count(now.desired(), "instance"));
+            reporter.report(Topic.GROUP, "the group's desired capacity is " + count(now.desired(), "instance"));
         }
         now.nodes().forEach(this::tellNode);
         before.nodes().stream()
                 .filter(node -> now.find(node.instance().id()).isEmpty())
-                .forEach(node -> reporter.tell(Topic.GROUP, node.name() + " is terminated"));
+                .forEach(node -> reporter.report(Topic.GROUP, node.name() + " is terminated"));
         // If no node answered, that does not mean that the members changed.
         if (!now.members().isEmpty()) {
             tellMembers(now);
             tellQuorum(now);
         }
         if (before.refreshing() && !now.refreshing()) {
-            reporter.tell(Topic.GROUP, "the instance refresh has finished");
+            reporter.report(Topic.GROUP, "the instance refresh has finished");
         }
         if (now.converged() && !before.converged()) {
             String who = now.voters() == 1 ? "the only instance has" : "all " + now.voters() + " instances have";
-            reporter.tell(Topic.ETCD, "healthy: " + who + " a voter");
+            reporter.report(Topic.ETCD, "healthy: " + who + " a voter");
         }
         before = now;
     }
@@ -60,15 +60,15 @@ final class SandboxTimeline {
         Optional<NodeState> earlier = before.find(instance.id()).stream().findFirst();
         if (earlier.isEmpty()) {
             String where = " at " + instance.address() + " in " + instance.zone();
-            reporter.tell(Topic.GROUP, node.name() + " launched: " + instance.id() + where);
+            reporter.report(Topic.GROUP, node.name() + " launched: " + instance.id() + where);
         } else if (!earlier.get().instance().lifecycle().equals(instance.lifecycle())) {
-            reporter.tell(Topic.GROUP, node.name() + " is " + instance.lifecycle());
+            reporter.report(Topic.GROUP, node.name() + " is " + instance.lifecycle());
         }
         node.status().rounds().forEach(round -> tellRound(node, round));
         EtcdState was = earlier.flatMap(NodeState::etcd).orElse(EtcdState.DOWN);
         node.etcd()
                 .filter(is -> is != was)
-                .ifPresent(is -> reporter.tell(Topic.ETCD, node.name() + ": etcd " + describe(was, is)));
+                .ifPresent(is -> reporter.report(Topic.ETCD, node.name() + ": etcd " + describe(was, is)));
     }
 
     private static String describe(EtcdState was, EtcdState is) {
@@ -80,17 +80,17 @@ final class SandboxTimeline {
     }
 
     /** Only decisions that differ from the previous round. */
-    private void tellRound(NodeState node, Round round) {
+    private void tellRound(NodeState node, ReportedRound round) {
         String start = node.name() + ", start " + node.starts();
         if (round.number() <= known.getOrDefault(start, 0L)) {
             return;
         }
         known.put(start, round.number());
-        Round last = lastRounds.put(node.name(), round);
+        ReportedRound last = lastRounds.put(node.name(), round);
         if (last == null || !last.decidesLike(round)) {
             String rule = round.rule().isEmpty() ? "" : " (" + round.rule() + ")";
             String text = node.name() + " decided: " + round.what() + rule;
-            reporter.tell(Topic.DECISION, text, round.rule(), node.status().evidence(round));
+            reporter.report(Topic.DECISION, text, round.rule(), node.status().evidence(round));
         }
     }
 
@@ -110,7 +110,7 @@ final class SandboxTimeline {
     private void tellMember(SandboxState state, MemberState member, String what) {
         List<NodeState> nodes = state.find(member.nameOrAddress());
         String name = nodes.isEmpty() ? member.nameOrAddress() : nodes.get(0).name();
-        reporter.tell(Topic.ETCD, "member " + member.id() + " (" + name + ") " + what);
+        reporter.report(Topic.ETCD, "member " + member.id() + " (" + name + ") " + what);
     }
 
     private void tellQuorum(SandboxState now) {
@@ -121,7 +121,7 @@ final class SandboxTimeline {
             quorum = now.isLost() ? Quorum.LOST_FOR_GOOD : Quorum.LOST;
         }
         if (quorum != was && was != Quorum.NOT_YET) {
-            reporter.tell(Topic.ALERT, describeQuorum(now));
+            reporter.report(Topic.ALERT, describeQuorum(now));
         }
     }
 

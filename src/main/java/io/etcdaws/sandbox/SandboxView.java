@@ -87,7 +87,9 @@ final class SandboxView {
                 node.instance().id(),
                 node.name(),
                 node.instance().zone(),
-                node.member().map(MemberState::role).orElse(state.members().isEmpty() ? "unknown role" : "not a member"),
+                node.member()
+                        .map(MemberState::role)
+                        .orElse(state.members().isEmpty() ? "unknown role" : "not a member"),
                 health(node),
                 severity(node),
                 node.isLost() ? "lost" : lifecycle,

@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class Screen {
     private static final int LEAST_TIMELINE = 5;
 
     /** Whose reasons are shown, depending on the space. */
-    private static final List<Predicate<Round>> REASONS =
+    private static final List<Predicate<ReportedRound>> REASONS =
             List.of(round -> true, round -> !round.converged(), round -> false);
 
     static final int PAGE_FRAME = 2;
@@ -34,7 +34,7 @@ final class Screen {
         return state(state, true, round -> true);
     }
 
-    private static List<String> state(SandboxState state, boolean wide, Predicate<Round> reasons) {
+    private static List<String> state(SandboxState state, boolean wide, Predicate<ReportedRound> reasons) {
         List<String> lines = new ArrayList<>();
         lines.add(ABOUT + Sandbox.GROUP + ", " + summary(state));
         lines.add("");
@@ -130,12 +130,12 @@ final class Screen {
                 + (state.hasQuorum() && !state.hasLeader() ? ", no leader" : "");
     }
 
-    private static void addNode(List<String> lines, NodeState node, String layout, Predicate<Round> reasons) {
-        Optional<Round> latest = node.latest();
+    private static void addNode(List<String> lines, NodeState node, String layout, Predicate<ReportedRound> reasons) {
+        Optional<ReportedRound> latest = node.latest();
         CloudInstance it = node.instance();
         String zone = it.zone().substring(it.zone().length() - 2);
         String role = node.member().map(MemberState::role).orElse("-");
-        String what = latest.map(Round::what).orElse(node.etcd().isPresent() ? "none yet" : "-");
+        String what = latest.map(ReportedRound::what).orElse(node.etcd().isPresent() ? "none yet" : "-");
         lines.add(layout.formatted(it.number(), it.id(), it.address(), zone, lifecycle(node), etcd(node), role, what));
         latest.filter(reasons)
                 .filter(decided -> !decided.why().isEmpty())

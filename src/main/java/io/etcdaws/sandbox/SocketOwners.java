@@ -33,10 +33,10 @@ final class SocketOwners {
 
     private final Supplier<Map<String, List<Long>>> pids;
     private final LongSupplier nanos;
-    private Map<Connection, String> found = Map.of();
+    private Map<SocketPair, String> found = Map.of();
     private long foundAt;
 
-    private record Connection(String end, String otherEnd) {}
+    private record SocketPair(String end, String otherEnd) {}
 
     SocketOwners(Supplier<Map<String, List<Long>>> pids, LongSupplier nanos) {
         this.pids = pids;
@@ -49,7 +49,7 @@ final class SocketOwners {
 
     /** Empty if no node owns it. Searches all connections at once. */
     synchronized Optional<String> at(InetSocketAddress end, InetSocketAddress otherEnd) {
-        Connection wanted = new Connection(hexadecimal(end), hexadecimal(otherEnd));
+        SocketPair wanted = new SocketPair(hexadecimal(end), hexadecimal(otherEnd));
         if (!found.containsKey(wanted) || nanos.getAsLong() - foundAt > BELIEVED_NANOS) {
             found = search();
             foundAt = nanos.getAsLong();
@@ -57,14 +57,14 @@ final class SocketOwners {
         return Optional.ofNullable(found.get(wanted));
     }
 
-    private Map<Connection, String> search() {
+    private Map<SocketPair, String> search() {
         Map<String, String> nodes = new HashMap<>();
         pids.get().forEach((node, all) -> all.forEach(pid -> sockets(pid).forEach(inode -> nodes.put(inode, node))));
-        Map<Connection, String> owners = new HashMap<>();
+        Map<SocketPair, String> owners = new HashMap<>();
         Stream.of("tcp", "tcp6")
                 .flatMap(table -> rows(PROC.resolve("net").resolve(table)))
                 .filter(row -> nodes.containsKey(row[INODE]))
-                .forEach(row -> owners.put(new Connection(ipv4(row[LOCAL]), ipv4(row[REMOTE])), nodes.get(row[INODE])));
+                .forEach(row -> owners.put(new SocketPair(ipv4(row[LOCAL]), ipv4(row[REMOTE])), nodes.get(row[INODE])));
         return owners;
     }
 

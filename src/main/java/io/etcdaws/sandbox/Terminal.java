@@ -108,7 +108,7 @@ final class Terminal {
         return out.checkError();
     }
 
-    synchronized void tell(String what) {
+    synchronized void print(String what) {
         lastTold = Instant.now();
         add(TIME.format(lastTold.atZone(ZoneId.systemDefault())) + "  " + what);
     }

@@ -35,9 +35,9 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
             long dbSize,
             @Nullable List<String> errors) {}
 
-    private record MemberList(@Nullable List<Member> members) {}
+    private record ListAnswer(@Nullable List<ListedMember> members) {}
 
-    private record Member(
+    private record ListedMember(
             @SerializedName("ID") BigInteger id, @Nullable String name, List<URI> peerURLs, boolean isLearner) {
         MemberState toState(Optional<BigInteger> leader) {
             String host = peerURLs.get(0).getHost();
@@ -49,7 +49,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
     /** Empty without an answer. */
     private record Answers(
             CompletableFuture<Optional<NodeStatus>> status,
-            CompletableFuture<Optional<MemberList>> list,
+            CompletableFuture<Optional<ListAnswer>> list,
             CompletableFuture<Optional<EtcdStatus>> etcd) {
         Optional<BigInteger> idIfLeader() {
             return etcd.join()
@@ -58,7 +58,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
         }
 
         List<MemberState> members() {
-            List<Member> listed = list.join().map(MemberList::members).orElse(List.of());
+            List<ListedMember> listed = list.join().map(ListAnswer::members).orElse(List.of());
             return listed.stream().map(member -> member.toState(idIfLeader())).toList();
         }
     }
@@ -96,7 +96,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
         return new Answers(
                 Background.send(system, HttpRequest.GET(machine.managementUrl() + "/status"), TIMEOUT)
                         .thenApply(body -> parse(body.map(this::withNodeNames), NodeStatus.class)),
-                askEtcd(machine, "/v3/cluster/member/list", MemberList.class),
+                askEtcd(machine, "/v3/cluster/member/list", ListAnswer.class),
                 askEtcd(machine, "/v3/maintenance/status", EtcdStatus.class));
     }
 

@@ -35,7 +35,8 @@ public record Headline(@SerializedName("mood") Severity severity, String text) {
             return new Headline(Severity.BUSY, "Degraded: " + count + " healthy, " + left);
         }
         if (voters < wanted) {
-            return new Headline(Severity.BUSY, "Incomplete: " + voters + " of " + wanted + " voters have joined, " + left);
+            return new Headline(
+                    Severity.BUSY, "Incomplete: " + voters + " of " + wanted + " voters have joined, " + left);
         }
         // Two voters should be temporary: they are more likely to fail than one.
         return new Headline(voters == 2 ? Severity.BUSY : Severity.GOOD, "Healthy: " + count + ", " + left);

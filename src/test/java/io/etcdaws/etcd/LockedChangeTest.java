@@ -408,11 +408,11 @@ class LockedChangeTest {
 
     @Test
     void aMemberThatOnlyThisNodeCannotReachIsNotRemoved() {
-        Remove cutOff = new Remove(voter(3), true);
+        Remove isolated = new Remove(voter(3), true);
         etcd.heard = Set.of(voter(2).id(), voter(3).id());
-        assertRefused(applyWithoutThird(cutOff), "only this node cannot reach it");
+        assertRefused(applyWithoutThird(isolated), "only this node cannot reach it");
         etcd.heard = Set.of(voter(2).id());
-        assertInstanceOf(Changed.class, applyWithoutThird(cutOff));
+        assertInstanceOf(Changed.class, applyWithoutThird(isolated));
     }
 
     @Test

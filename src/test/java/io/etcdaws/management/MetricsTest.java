@@ -123,8 +123,8 @@ class MetricsTest {
         metrics.awsCall("ec2:DescribeInstances", "ok");
         metrics.awsCall("ec2:DescribeInstances", "throttled");
         metrics.awsCall("ec2:DescribeInstances", "ok");
-        metrics.changed(audit(new Refused("etcd says so", false)));
-        metrics.changed(audit(new Changed(List.of(), "made")));
+        metrics.onChangeTried(audit(new Refused("etcd says so", false)));
+        metrics.onChangeTried(audit(new Changed(List.of(), "made")));
         Map<String, Double> samples = scrape();
         assertEquals(2, samples.get("etcd_aws_aws_calls_total{action=\"ec2:DescribeInstances\",outcome=\"ok\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"refused\"}"));

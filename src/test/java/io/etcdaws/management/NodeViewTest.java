@@ -138,7 +138,7 @@ class NodeViewTest {
         long known = view().events().size();
         assertEquals(2, known, "the headline and the decision");
 
-        status.changed(audit(new Changed(List.of(), "it is removed")));
+        status.onChangeTried(audit(new Changed(List.of(), "it is removed")));
         status.ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
         status.ended(refused(healthy()));
 

@@ -23,7 +23,7 @@ import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.HoldLifecycle;
-import io.etcdaws.membership.Decision.LeaveToOther;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Policy.Role;
@@ -55,10 +55,10 @@ class StatusTest {
         assertEquals("refuse", at("decision.kind"));
         assertEquals("wait-for-quorum", at("decision.rule"));
         assertEquals("so it is", at("decision.why"));
-        assertEquals("start the others", at("decision.wayOut"));
+        assertEquals("start the others", at("decision.fix"));
         assertEquals("seen by <script>alert(1)</script>", at("decision.evidence.0"));
         assertEquals("2026-01-01T12:00:32Z", at("round.nextAt"));
-        assertEquals("{\"kind\":\"few-zones\",\"message\":\"one zone\",\"wayOut\":\"use two\"}", at("conditions.0"));
+        assertEquals("{\"kind\":\"few-zones\",\"message\":\"one zone\",\"fix\":\"use two\"}", at("conditions.0"));
         assertEquals("i-0000000a", at("observation.instance"));
     }
 
@@ -94,7 +94,7 @@ class StatusTest {
     void keepsTheLastFiftyEntriesNewestFirst() {
         for (int i = 1; i <= 60; i++) {
             status.ended(failed(i));
-            status.changed(audit(new Changed(List.of(), "number " + i)));
+            status.onChangeTried(audit(new Changed(List.of(), "number " + i)));
         }
         assertEquals("60", at("history.0.number"));
         assertEquals("11", at("history.49.number"));
@@ -110,8 +110,8 @@ class StatusTest {
                 new HoldLifecycle(Transition.TERMINATING, "quorum", "start the others", reason(Rule.LEAVE_CLUSTER));
         assertEquals("hold-lifecycle", field(hold, "kind"));
         assertEquals("quorum", field(hold, "waitingFor"));
-        Decision left = new LeaveToOther(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
-        assertTrue(field(left, "leftTo").startsWith("i-0000000b"));
+        Decision left = new WaitForOtherNode(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
+        assertTrue(field(left, "node").startsWith("i-0000000b"));
         assertTrue(field(left, "change").startsWith("remove i-0000000c"));
         assertEquals("terminating", field(hold, "transition"));
         assertEquals("existing", field(converged(healthy()).decision().orElseThrow(), "initialClusterState"));

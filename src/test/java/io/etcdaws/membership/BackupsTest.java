@@ -44,7 +44,7 @@ class BackupsTest {
     void otherNodesMayHaveFailed() {
         assertTrue(condition(Optional.of("PT2H"), Optional.empty())
                 .orElseThrow()
-                .wayOut()
+                .fix()
                 .contains("logs of the other nodes"));
     }
 }

@@ -90,11 +90,12 @@ class ClusterFinderTest {
             c,f | c not-serving, f rejected | Rejected   | false
             c,f | c silent, f rejected      | Rejected   | false
             """)
-    void aMemberIsDarkOnlyIfItIsAbsentAtAllItsUrls(String urls, String peers, String state, boolean dark) {
+    void aMemberIsUnresponsiveOnlyIfItIsAbsentAtAllItsUrls(
+            String urls, String peers, String state, boolean unresponsive) {
         scene.members("a", "b", "3 i-0000000c " + urls);
         ClusterView view = scene.peers("a leader, " + peers).view();
         Member member = view.members().get(2);
         assertEquals(state, view.stateOf(member).getClass().getSimpleName());
-        assertEquals(dark, Removal.isDark(member, view));
+        assertEquals(unresponsive, Removal.isUnresponsive(member, view));
     }
 }

@@ -31,9 +31,9 @@ class ConditionsTest {
         return conditions(scene).stream().filter(it -> it.kind() == kind).findFirst();
     }
 
-    private static void has(Kind kind, String message, String wayOut, Scene scene) {
+    private static void has(Kind kind, String message, String fix, Scene scene) {
         Condition found = find(kind, scene).orElseThrow(() -> new AssertionError(conditions(scene)));
-        assertTrue(found.message().contains(message) && found.wayOut().contains(wayOut), found::toString);
+        assertTrue(found.message().contains(message) && found.fix().contains(fix), found::toString);
     }
 
     private static void hasNot(Kind kind, Scene scene) {
@@ -197,6 +197,6 @@ class ConditionsTest {
                 found.stream().map(one -> one.kind().name()).collect(Collectors.joining(" ")));
         assertTrue(found.get(0).message().startsWith("ape"));
         assertTrue(found.stream()
-                .allMatch(one -> !one.wayOut().isBlank() && !one.message().isBlank()));
+                .allMatch(one -> !one.fix().isBlank() && !one.message().isBlank()));
     }
 }

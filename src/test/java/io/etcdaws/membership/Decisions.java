@@ -7,9 +7,9 @@ import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Converged;
 import io.etcdaws.membership.Decision.HoldLifecycle;
-import io.etcdaws.membership.Decision.LeaveToOther;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.InitialCluster.Entry;
@@ -69,7 +69,7 @@ public final class Decisions {
         if (decision instanceof ChangeMembership made) {
             return Optional.of(made.change());
         }
-        return decision instanceof LeaveToOther left ? Optional.of(left.change()) : Optional.empty();
+        return decision instanceof WaitForOtherNode left ? Optional.of(left.change()) : Optional.empty();
     }
 
     static Optional<String> waitingFor(Decision decision) {
@@ -84,7 +84,7 @@ public final class Decisions {
         if (decision instanceof ChangeMembership change) {
             return format(change.change());
         }
-        if (decision instanceof LeaveToOther left) {
+        if (decision instanceof WaitForOtherNode left) {
             return "leave to " + letter(left.to().id()) + ": " + format(left.change());
         }
         if (decision instanceof TransferLeadership move) {
@@ -128,6 +128,6 @@ public final class Decisions {
         String waiting =
                 waitingFor(decision).map(event -> "waiting for " + event).orElse("");
         String evidence = String.join("\n", decision.reason().evidence());
-        return String.join("\n", decision.reason().why(), waiting, decision.wayOut(), evidence);
+        return String.join("\n", decision.reason().why(), waiting, decision.fix(), evidence);
     }
 }

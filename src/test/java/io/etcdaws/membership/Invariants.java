@@ -136,9 +136,9 @@ final class Invariants {
         }
         // A stuck learner has no vote to lose.
         if (rule != Rule.REMOVE_STUCK_LEARNER) {
-            boolean dark = world.etcdOf(member)
-                    .allMatch(it -> it instanceof Serving ? !World.servesAs(it, member, cluster) : isDark(it));
-            require("no member is removed that serves, rejects or holds data", dark);
+            boolean unresponsive = world.etcdOf(member)
+                    .allMatch(it -> it instanceof Serving ? !World.servesAs(it, member, cluster) : isUnresponsive(it));
+            require("no member is removed that serves, rejects or holds data", unresponsive);
             require("a removal needs proof from EC2", rule == Rule.REPLACE_LOST_DISK || world.isProvenGone(member));
         }
     }
@@ -146,7 +146,9 @@ final class Invariants {
     private void checkAddition(Add add, ClusterId cluster) {
         boolean self = add.peerUrl().host().equals(seen.self().address());
         require("only this node is added, and only if it is expected", self && isExpected());
-        require("only a node without data, etcd and member is added", !hasData && isDark(ownEtcd) && own.isEmpty());
+        require(
+                "only a node without data, etcd and member is added",
+                !hasData && isUnresponsive(ownEtcd) && own.isEmpty());
         require("one node joins at a time", world.members.stream().allMatch(Member::started));
         require("no node joins beside another cluster", world.clustersInGroup().size() == 1);
         if (!add.learner()) {
@@ -370,7 +372,7 @@ final class Invariants {
         require("a decision says why", !decision.reason().why().isBlank());
         require("a wait says for what", Decisions.waitingFor(decision).stream().noneMatch(String::isBlank));
         if (waits(decision, Until.SAFE) || decision instanceof HoldLifecycle || decision instanceof Refuse) {
-            require("the operator is told what to do", !decision.wayOut().isBlank());
+            require("the operator is told what to do", !decision.fix().isBlank());
         }
         if (waits(decision, Until.TIME_PASSES)) {
             require("a wait for time ends with time", !waits(Decider.decide(world.later(), policy), Until.TIME_PASSES));
@@ -434,7 +436,7 @@ final class Invariants {
         return new Entry(id.value(), "http://" + address.map(Address::inUrl).orElse("?") + ":2380");
     }
 
-    private static boolean isDark(PeerState state) {
+    private static boolean isUnresponsive(PeerState state) {
         return state instanceof NotServing || state instanceof Silent;
     }
 

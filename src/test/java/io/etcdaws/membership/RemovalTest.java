@@ -40,7 +40,7 @@ class RemovalTest {
         // Silent while the machine runs: it may be cut off from us alone.
         "c running outside 1h 99, stays",
         "c stopping in-group 1h 99, stays",
-        // A dark member of the group is only down.
+        // An unresponsive member of the group is only down.
         "c running in-group 24h 999, stays",
         "c pending in-group 24h 999, stays"
     })
@@ -79,7 +79,7 @@ class RemovalTest {
         "holds-data, stays",
         "holds-data cluster c2, stays",
         "forming, stays",
-        // Another member answers at its address, so this one is dark.
+        // Another member answers at its address, so this one is unresponsive.
         "serving as 9, remove"
     })
     void aMemberWhoseEtcdMayRunStaysThoughItsInstanceIsSaidToBeTerminated(String state, String verdict) {
@@ -96,7 +96,8 @@ class RemovalTest {
             # It was detached, and its etcd does not run.
             not-serving, running outside 61s 12 | remove c      | not in the group
             """)
-    void aJoiningNodeRemovesADarkMemberWhenEc2HasConfirmedItsLoss(String third, String decided, String reason) {
+    void aJoiningNodeRemovesAnUnresponsiveMemberWhenEc2HasConfirmedItsLoss(
+            String third, String decided, String reason) {
         assertDecides("remove-dead-member", decided, reason, joining(third));
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.Decision.LeaveToOther;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ class SmallWorldsTest {
             complete-launch: complete launching
             confirm-group-loss: wait for time
             continue-as-member: write new
-            correct-peer-url: change membership, leave to other
+            correct-peer-url: change membership, wait for other node
             enter-warm-pool: complete launching
             follow-members: wait for others, write proxy
             form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
@@ -38,9 +38,9 @@ class SmallWorldsTest {
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
             leave-if-at-risk: change membership, transfer leadership, wait for others
             no-change-needed: converged
-            promote-learner: change membership, leave to other
-            remove-dead-member: change membership, leave to other, wait for others, wait for time
-            remove-stuck-learner: change membership, leave to other, wait for others
+            promote-learner: change membership, wait for other node
+            remove-dead-member: change membership, wait for other node, wait for others, wait for time
+            remove-stuck-learner: change membership, wait for other node, wait for others
             replace-lost-disk: change membership, wait until safe
             several-clusters: refuse, wait until safe
             start-as-added-member: wait until safe, write existing
@@ -56,7 +56,7 @@ class SmallWorldsTest {
     @Test
     void everyDecisionKeepsEveryInvariant() {
         long worlds = SmallWorlds.each(world -> {
-            if (decideAndCheck(world) instanceof LeaveToOther left) {
+            if (decideAndCheck(world) instanceof WaitForOtherNode left) {
                 OVERDUE_FOR.forEach(lasting -> decideAndCheck(world.overdue(left.change(), lasting)));
             }
         });

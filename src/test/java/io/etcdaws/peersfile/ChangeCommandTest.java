@@ -8,7 +8,7 @@ import io.etcdaws.OneThread;
 import io.etcdaws.membership.Describe;
 import io.etcdaws.peersfile.ChangeCommand.Result;
 import io.etcdaws.peersfile.ChangeCommandRunner.Command;
-import io.etcdaws.peersfile.ChangeCommandRunner.Run;
+import io.etcdaws.peersfile.ChangeCommandRunner.Execute;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class ChangeCommandTest {
 
     @Test
     void reportsTheExitCodeAndBothOutputs() {
-        runner("echo out; echo err >&2; exit 3").tell(new Run(results.ref()));
+        runner("echo out; echo err >&2; exit 3").tell(new Execute(results.ref()));
         assertFailed("failed with exit code 3 after [^:]+: out\nerr", results.receiveMessage(LONG));
     }
 
@@ -90,7 +90,7 @@ class ChangeCommandTest {
         ActorRef<Command> runner =
                 runner("cd " + folder + "; echo start >> log; until [ -e go ]; do sleep 0.01; done; echo end >> log");
         for (int change = 0; change < 3; change++) {
-            runner.tell(new Run(results.ref()));
+            runner.tell(new Execute(results.ref()));
         }
         results.expectNoMessage(Duration.ZERO);
         Files.createFile(folder.resolve("go"));
@@ -101,7 +101,7 @@ class ChangeCommandTest {
     @Test
     void isEndedWithItsRunner() throws IOException {
         ActorRef<Command> runner = runner(endlessTree());
-        runner.tell(new Run(results.ref()));
+        runner.tell(new Execute(results.ref()));
         awaitStart();
         OneThread.KIT.stop(runner);
         awaitEnd();

@@ -10,7 +10,7 @@ import io.etcdaws.cli.Defaults;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.InitialCluster.Entry;
 import io.etcdaws.membership.InitialCluster.State;
-import io.etcdaws.peersfile.PeersFileWriter.Check;
+import io.etcdaws.peersfile.PeersFileWriter.CheckWritable;
 import io.etcdaws.peersfile.PeersFileWriter.Command;
 import io.etcdaws.peersfile.PeersFileWriter.Result;
 import io.etcdaws.peersfile.PeersFileWriter.Status;
@@ -179,7 +179,7 @@ final class PeersFileWriterTest {
     }
 
     private Result check() {
-        return ask(new Check(results.ref()));
+        return ask(new CheckWritable(results.ref()));
     }
 
     private Result ask(Command command) {

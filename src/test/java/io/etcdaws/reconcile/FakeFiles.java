@@ -25,11 +25,11 @@ final class FakeFiles implements LocalFiles {
         if (unusable.isPresent()) {
             throw new Unusable(unusable.get(), new IOException());
         }
-        return look();
+        return inspect();
     }
 
     @Override
-    public Contents look() {
+    public Contents inspect() {
         if (unforeseen) {
             throw new IllegalStateException("unforeseen");
         }

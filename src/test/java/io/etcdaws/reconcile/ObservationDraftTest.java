@@ -123,7 +123,7 @@ class ObservationDraftTest {
     }
 
     private static Observation finish(ObservationDraft draft, Instant now) {
-        return draft.finish(now, new FakeFiles().look(), new Situation());
+        return draft.finish(now, new FakeFiles().inspect(), new Situation());
     }
 
     @Test

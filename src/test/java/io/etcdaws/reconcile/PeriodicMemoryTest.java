@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.Continuity.Overdue;
 import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.LeaveToOther;
+import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Group;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
@@ -39,7 +39,7 @@ class PeriodicMemoryTest {
     private static final InstanceId THIRD = instance(3).id();
     private static final MemberId LEARNER = new MemberId(9);
 
-    private static PeriodicMemory believing(Group group) {
+    private static PeriodicMemory confirming(Group group) {
         return PeriodicMemory.blank().withGroup(group, Map.of(), POLICY);
     }
 
@@ -51,42 +51,42 @@ class PeriodicMemoryTest {
 
     @Test
     void believesWhatItSeesFirst() {
-        assertEquals(Set.of(instance(1).id()), believing(ONE).believed());
-        assertEquals(Map.of(), believing(ONE).lost());
+        assertEquals(Set.of(instance(1).id()), confirming(ONE).confirmed());
+        assertEquals(Map.of(), confirming(ONE).lost());
     }
 
     @Test
     void believesThatOneIsLost() {
-        PeriodicMemory memory = believing(THREE).withGroup(TWO, Map.of(), POLICY);
-        assertEquals(2, memory.believed().size());
+        PeriodicMemory memory = confirming(THREE).withGroup(TWO, Map.of(), POLICY);
+        assertEquals(2, memory.confirmed().size());
         assertEquals(Set.of(), memory.lostBy(TWO));
     }
 
     @Test
     void believesThatTwoAreLostAtOnceOnlyIfTheyStayLostForLongEnough() {
-        PeriodicMemory memory = believing(THREE).withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY);
-        assertEquals(3, memory.believed().size());
+        PeriodicMemory memory = confirming(THREE).withGroup(ONE, reads(InstanceState.RUNNING, 0), POLICY);
+        assertEquals(3, memory.confirmed().size());
         assertEquals(Set.of(SECOND, THIRD), memory.lost().keySet());
         assertEquals(Set.of(SECOND, THIRD), memory.lostBy(ONE));
         assertEquals(Map.of(), memory.withGroup(THREE, Map.of(), POLICY).lost(), "the group is whole again");
 
         memory = memory.withGroup(ONE, reads(InstanceState.RUNNING, 5), POLICY);
-        assertEquals(3, memory.believed().size());
+        assertEquals(3, memory.confirmed().size());
         memory = memory.withGroup(ONE, reads(InstanceState.RUNNING, 10), POLICY);
-        assertEquals(1, memory.believed().size());
+        assertEquals(1, memory.confirmed().size());
     }
 
     @Test
     void believesThatTwoAreLostAtOnceIfTheyAreTerminated() {
-        PeriodicMemory memory = believing(THREE).withGroup(ONE, reads(InstanceState.TERMINATED, 0), POLICY);
-        assertEquals(1, memory.believed().size());
+        PeriodicMemory memory = confirming(THREE).withGroup(ONE, reads(InstanceState.TERMINATED, 0), POLICY);
+        assertEquals(1, memory.confirmed().size());
         assertEquals(Map.of(), memory.lost());
     }
 
     @Test
     void doesNotTakeAnInstanceThatNobodyLookedUpForGone() {
-        PeriodicMemory memory = believing(THREE).withGroup(ONE, Map.of(), POLICY);
-        assertEquals(3, memory.believed().size());
+        PeriodicMemory memory = confirming(THREE).withGroup(ONE, Map.of(), POLICY);
+        assertEquals(3, memory.confirmed().size());
         assertEquals(Set.of(SECOND, THIRD), memory.lost().keySet());
     }
 
@@ -105,11 +105,11 @@ class PeriodicMemoryTest {
     @Test
     void knowsSinceWhenAChangeOfAnotherNodeIsDue() {
         Reason reason = new Reason(Rule.REMOVE_DEAD_MEMBER, "dead", List.of());
-        Decision remove = new LeaveToOther(new Remove(B), A, reason);
+        Decision remove = new WaitForOtherNode(new Remove(B), A, reason);
         PeriodicMemory memory =
                 PeriodicMemory.blank().withDecision(remove, T0).withDecision(remove, T0.plusSeconds(30));
         assertEquals(Optional.of(new Overdue(new Remove(B), T0)), memory.overdue());
-        memory = memory.withDecision(new LeaveToOther(new Promote(B), A, reason), T0.plusSeconds(60));
+        memory = memory.withDecision(new WaitForOtherNode(new Promote(B), A, reason), T0.plusSeconds(60));
         assertEquals(Optional.of(new Overdue(new Promote(B), T0.plusSeconds(60))), memory.overdue());
         assertEquals(
                 Optional.empty(),

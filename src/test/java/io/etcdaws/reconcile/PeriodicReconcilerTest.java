@@ -492,7 +492,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
+        changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
         scannedLater(THREE_TAGGED);
         fileIsUnchanged();
         changeCommand.expectNoMessage(Duration.ZERO);
@@ -510,7 +510,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         ActorRef<Reconciler.Command> reconciler = start(Mode.PERIODIC, THREE_TAGGED);
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
+        ChangeCommandRunner.Execute run = changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
         reconciler.tell(new Reconciler.Finish());
         assertEquals(List.of(), outcomes);
         pass(INTERVAL);

@@ -98,7 +98,7 @@ abstract class ReconcilerFixture {
         }
 
         @Override
-        public void changed(Audit audit) {
+        public void onChangeTried(Audit audit) {
             audits.add(audit);
         }
     };
@@ -130,7 +130,7 @@ abstract class ReconcilerFixture {
                     subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
                     return Behaviors.empty();
                 },
-                new Observer.Sources(aws.ref(), etcd.client(), PROBE_TIMEOUT),
+                new Observer.Inputs(aws.ref(), etcd.client(), PROBE_TIMEOUT),
                 self -> Behaviors.receiveMessage(message -> {
                     if (breakingChanger) {
                         throw new IllegalStateException("unforeseen");
@@ -260,7 +260,7 @@ abstract class ReconcilerFixture {
     }
 
     void canBeWritten() {
-        writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(UNCHANGED);
+        writer.expectMessageClass(PeersFileWriter.CheckWritable.class).replyTo().tell(UNCHANGED);
     }
 
     /** Confirms that the peers file is writable, and returns the change that the reconciler then requests. */

@@ -61,7 +61,7 @@ class ReconcilerTest extends ReconcilerFixture {
         withChangeCommand = true;
         start(asMember());
         expectWrite(State.NEW).replyTo().tell(WRITTEN);
-        ChangeCommandRunner.Run run = changeCommand.expectMessageClass(ChangeCommandRunner.Run.class);
+        ChangeCommandRunner.Execute run = changeCommand.expectMessageClass(ChangeCommandRunner.Execute.class);
         assertEquals(List.of(), outcomes);
         run.replyTo().tell(new ChangeCommand.Result(false, "reload failed"));
         assertEnded(ExitCode.DONE, "wrote");
@@ -310,7 +310,7 @@ class ReconcilerTest extends ReconcilerFixture {
     @Test
     void aChangeIsNotMadeIfTheFileCouldNotBeWrittenAfterwards() {
         start(asJoiner());
-        writer.expectMessageClass(PeersFileWriter.Check.class).replyTo().tell(DISK_FULL);
+        writer.expectMessageClass(PeersFileWriter.CheckWritable.class).replyTo().tell(DISK_FULL);
         changer.expectNoMessage(Duration.ZERO);
         assertEnded(ExitCode.PEERS_FILE, "the disk is full");
     }

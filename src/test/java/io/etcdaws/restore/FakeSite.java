@@ -64,7 +64,7 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public Observation look() {
+    public Observation observe() {
         count();
         if (othersConfirm && !tag.contains("fenced")) {
             tag = tag.replace(" on i-0000000a", " on i-0000000a fenced i-0000000b");

@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.view.Journal;
 import java.io.OutputStream;
@@ -44,8 +44,8 @@ final class Fixtures {
         CloudInstance instance = instance(number, "InService");
         boolean converged = decision.startsWith("no change");
         String rule = converged ? "no-change-needed" : "remove-dead-member";
-        Round round = new Round(ROUNDS.incrementAndGet(), rule, decision, why, "", false, converged);
-        NodeStatus.Decision last = new NodeStatus.Decision(why, List.of("a fact"), null);
+        ReportedRound round = new ReportedRound(ROUNDS.incrementAndGet(), rule, decision, why, "", false, converged);
+        NodeStatus.ReportedDecision last = new NodeStatus.ReportedDecision(why, List.of("a fact"), null);
         NodeStatus status = new NodeStatus(List.of(round), last, List.of());
         Optional<MemberState> member = Optional.of(member(number, leads));
         return new NodeState(instance, Optional.of(etcd), false, member, 1, status, Optional.empty());

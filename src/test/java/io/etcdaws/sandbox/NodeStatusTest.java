@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.Gson;
-import io.etcdaws.sandbox.NodeStatus.Round;
+import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,11 +16,11 @@ class NodeStatusTest {
                   {"number": 8, "startedAt": "NOW", "decision": "", "result": "AWS does not answer", "failed": true},
                   {"number": 7, "startedAt": "NOW", "decision": "wait", "result": "", "rule": "a-rule", "why": "young"}
                 ]}""";
-        List<Round> rounds = new Gson().fromJson(json, NodeStatus.class).rounds();
+        List<ReportedRound> rounds = new Gson().fromJson(json, NodeStatus.class).rounds();
         assertEquals(
                 List.of("wait", "AWS does not answer"),
-                rounds.stream().map(Round::what).toList());
-        assertEquals(new Round(7, "a-rule", "wait", "young", "", false, false), rounds.get(0));
+                rounds.stream().map(ReportedRound::what).toList());
+        assertEquals(new ReportedRound(7, "a-rule", "wait", "young", "", false, false), rounds.get(0));
         NodeStatus later = new Gson().fromJson(json.replace("NOW", "LATER"), NodeStatus.class);
         assertEquals(rounds, later.rounds());
     }

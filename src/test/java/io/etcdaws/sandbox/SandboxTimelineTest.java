@@ -69,8 +69,9 @@ class SandboxTimelineTest {
     @Test
     void reportsWhenQuorumCannotComeBack() {
         assertTrue(follow(alone())
-                .contains("the quorum is lost for good, so a snapshot must be restored: an instance exists for only 1 of 3"
-                        + " voters, and quorum requires 2"));
+                .contains(
+                        "the quorum is lost for good, so a snapshot must be restored: an instance exists for only 1 of 3"
+                                + " voters, and quorum requires 2"));
     }
 
     @Test

@@ -88,7 +88,7 @@ class TerminalTest {
     @Test
     void printsLinesIfNothingCanBeDrawn() {
         Terminal file = new Terminal(out, false, true, Optional::empty);
-        file.tell("node 1 is launched");
+        file.print("node 1 is launched");
         file.remark("that is for scripts");
         file.print(List.of("help 0."));
         file.draw(converged());

@@ -34,7 +34,7 @@ final class AwsModel {
     /** Heartbeats hold an instance for no longer than 100 timeouts. */
     private static final int MOST_TIMEOUTS = 100;
 
-    private static final long LOOK_EVERY = 4_000;
+    private static final long POLL_INTERVAL = 4_000;
 
     private record Moment(long at, Group group) {}
 
@@ -267,7 +267,7 @@ final class AwsModel {
             replaceEnded();
             scale();
         }
-        world.time.after(LOOK_EVERY / 2 + world.random.nextLong(LOOK_EVERY), this::maintainCapacity);
+        world.time.after(POLL_INTERVAL / 2 + world.random.nextLong(POLL_INTERVAL), this::maintainCapacity);
     }
 
     private void replaceEnded() {

@@ -199,7 +199,7 @@ record CoarseWorld(
         return ids;
     }
 
-    boolean quorate(ClusterId id) {
+    boolean hasQuorum(ClusterId id) {
         Set<MemberId> up = runningMembers(id);
         return cluster(id).hasQuorumOf(voter -> up.contains(voter.id()));
     }
@@ -275,7 +275,7 @@ record CoarseWorld(
             }
         }
         for (ClusterId id : clusters.keySet()) {
-            if (next.quorate(id)) {
+            if (next.hasQuorum(id)) {
                 next = next.serving(id);
             }
         }
@@ -306,7 +306,7 @@ record CoarseWorld(
     /** Applies a membership change atomically, unless the cluster has no quorum or etcd rejects the change. */
     private CoarseWorld changed(ClusterId id, MembershipChange change) {
         ClusterState cluster = cluster(id);
-        if (!quorate(id) || !etcdAllows(id, cluster, change)) {
+        if (!hasQuorum(id) || !etcdAllows(id, cluster, change)) {
             return this;
         }
         int size = cluster.members().size();

@@ -45,11 +45,11 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
     @Override
     public Contents read() {
-        return look();
+        return inspect();
     }
 
     @Override
-    public Contents look() {
+    public Contents inspect() {
         program.countCall();
         SimulatedInstance machine = program.machine;
         boolean early = world.time.now() - machine.allowedAt < EARLY;

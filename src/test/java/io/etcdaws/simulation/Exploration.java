@@ -299,7 +299,7 @@ final class Exploration {
         }
         Disk disk = node.disk().orElseThrow();
         ClusterState cluster = world.cluster(disk.cluster());
-        if (!world.quorate(disk.cluster())) {
+        if (!world.hasQuorum(disk.cluster())) {
             return disk.log()
                     ? new PeerState.HoldsData(disk.cluster(), cluster.members(), "3.5.0")
                     : new PeerState.Forming(disk.cluster(), cluster.members());
@@ -327,7 +327,7 @@ final class Exploration {
             return;
         }
         boolean grownFromOne = world.cluster(change.cluster()).voters().size() == 1;
-        if (!next.quorate(change.cluster()) && !grownFromOne) {
+        if (!next.hasQuorum(change.cluster()) && !grownFromOne) {
             fail(next, node.name() + " has cost the cluster its quorum: " + change.change());
         }
         boolean living = change.change() instanceof Remove remove

@@ -94,7 +94,7 @@ public final class Mutant {
                 afterLaunch(Kind.AWS_ANSWERS_IN_PART, 0, 0, 2_000, 35, 40)
                         .alsoWithout(guard == Guard.GROUP_IS_STABLE ? Guard.GROUP_IS_COMPLETE : Guard.GROUP_IS_STABLE);
             case ADDRESSES_ARE_UNIQUE -> afterLaunch(Kind.AWS_MIXES_ADDRESSES, 0, 0, 2_000, 35, 40);
-            case ONLY_DARK_MEMBER_IS_REMOVED ->
+            case ONLY_UNRESPONSIVE_MEMBER_IS_REMOVED ->
                 then(Kind.DETACH, 1, 0, 3_000)
                         .then(Kind.SCALE_OUT, 0, 3_000, 4_000, 2)
                         .alsoWithout(Guard.ISOLATED_MEMBER_STAYS);

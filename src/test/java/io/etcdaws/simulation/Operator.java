@@ -74,7 +74,7 @@ record Operator(Simulation world) {
 
     /** Whether the tag names an unfinished restore on this machine or on a lost instance. */
     private boolean isRestoreBrokenOff(SimulatedInstance machine) {
-        Optional<InstanceId> on = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.Restore::on);
+        Optional<InstanceId> on = world.aws.tag.flatMap(ClusterTag::restore).map(ClusterTag.PendingRestore::on);
         return on.isPresent()
                 && world.aws
                         .inGroup()

@@ -116,7 +116,7 @@ final class Program {
         return new Reconciler.Services(
                 context.spawn(MetadataReader.create(aws, AWS_SETTINGS, random), "metadata-reader"),
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
-                new Observer.Sources(
+                new Observer.Inputs(
                         context.spawn(GroupScanner.create(aws, AWS_SETTINGS, clock, random), "group-scanner"),
                         etcd,
                         PROBE_TIMEOUT),

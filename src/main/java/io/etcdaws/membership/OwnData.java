@@ -12,11 +12,11 @@ import java.util.Optional;
  * <p>The node asks no other node first, so that a cluster recovers by itself after a power failure. Three kinds of data
  * never start: copied data, data without its write-ahead log, and data of a replaced cluster, see {@link OldData}.
  */
-public final class Restart {
+public final class OwnData {
     private static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
             + " move etcd's member directory away on this node, and run this again";
 
-    private Restart() {}
+    private OwnData() {}
 
     /**
      * What a node knows without asking a peer.
@@ -115,7 +115,7 @@ public final class Restart {
                 .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
                 .isPresent();
         return SeenCluster.in(observation)
-                .filter(cluster -> cluster.quorate() || !gone)
+                .filter(cluster -> cluster.hasQuorum() || !gone)
                 .map(SeenCluster::view)
                 .filter(view -> own.cluster().equals(view.id()))
                 .flatMap(view -> view.find(own.member()));
@@ -155,7 +155,7 @@ public final class Restart {
                         Describe.ownData(observation.dataDirectory()))));
     }
 
-    static String wayOutOfCopy(String origin) {
+    static String fixOfCopy(String origin) {
         return "move etcd's member directory away; the node then joins as a new member. Only if the disk itself was moved here,"
                 + " terminate " + origin + " and delete the file etcd-aws-instance beside the data instead";
     }
@@ -163,7 +163,7 @@ public final class Restart {
     private static Decision refuseCopyFrom(String origin, DataDirectory data) {
         String why = "the data on this node was copied from " + origin
                 + ", and two members with the same id would lose acknowledged writes";
-        return new Refuse(wayOutOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
+        return new Refuse(fixOfCopy(origin), Rule.REFUSE_COPIED_DATA.because(why, Describe.ownData(data)));
     }
 
     static Decision decide(String why, Observation observation, Policy policy) {

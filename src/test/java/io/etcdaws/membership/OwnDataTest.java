@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RestartTest {
+class OwnDataTest {
     /** The data may be a copy, so it is only in use if this node's etcd serves as its member. */
     @ParameterizedTest
     @CsvSource({"serving, 1, true", "serving, 2, false", "not-serving, 1, false", "forming, 1, false"})
@@ -20,7 +20,7 @@ class RestartTest {
                 .nodes("a voter " + here, "b leader")
                 .data("member " + member + " of c1")
                 .observation();
-        assertEquals(inUse, Restart.isInUse(seen));
+        assertEquals(inUse, OwnData.isInUse(seen));
     }
 
     @Test
@@ -39,8 +39,8 @@ class RestartTest {
         Scene scene = Scene.of("a").nodes("a not-serving").set("force-new-cluster", "c1");
         InstanceId self = scene.observation().self().id();
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
-        Function<Optional<ClusterTag>, Decision> withTag = tag -> Restart.decideWithoutPeers(
-                        new Restart.Known(self, Optional.empty(), data, PeersFileState.CURRENT, tag, false),
+        Function<Optional<ClusterTag>, Decision> withTag = tag -> OwnData.decideWithoutPeers(
+                        new OwnData.Known(self, Optional.empty(), data, PeersFileState.CURRENT, tag, false),
                         scene.policy())
                 .orElseThrow();
 
