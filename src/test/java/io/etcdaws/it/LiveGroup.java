@@ -25,7 +25,7 @@ final class LiveGroup {
             "ETCD_AWS_LOG_LEVEL", "debug",
             "ETCD_AWS_LOG_FORMAT", "json",
             "ETCD_AWS_RECONCILE_INTERVAL", "2s",
-            "ETCD_AWS_METADATA_WATCH_INTERVAL", "1s",
+            "ETCD_AWS_METADATA_WATCH_INTERVAL", "2s",
             "ETCD_AWS_MEMBERSHIP_CONFIRM_AFTER", "2s",
             "ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "4s",
             "ETCD_AWS_MEMBERSHIP_LEARNER_TIMEOUT", "20s");
