@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
-  An etcd cluster that runs itself: an auto scaling group whose instances run etcd and etcd-aws. etcd-aws forms the
-  cluster, lets new instances join, takes dead ones out, and completes the group's lifecycle hooks.
+  A self-managing etcd cluster: an auto scaling group whose instances run etcd and etcd-aws. etcd-aws forms the cluster,
+  adds new instances, removes dead members, and completes the group's lifecycle hooks.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -10,34 +10,34 @@ Metadata:
         Parameters: [ClusterSize, ClusterToken]
       - Label: { default: Network }
         Parameters: [VpcId, SubnetIds]
-      - Label: { default: Machines }
+      - Label: { default: Instances }
         Parameters: [Architecture, ImageId, InstanceType]
       - Label: { default: Disks }
         Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, VolumeKmsKeyArn, DataVolumesOnTermination]
       - Label: { default: Backups }
         Parameters: [Snapshots]
-      - Label: { default: 'Releases, each checked against its SHA-256' }
+      - Label: { default: Software (verified with SHA-256) }
         Parameters: [BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: TLS }
         Parameters: [Tls, TlsKmsKeyArn]
       - Label: { default: Access }
         Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
-      - Label: { default: Names }
+      - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms }
         Parameters: [Alarms, AlarmTopicArn]
     ParameterLabels:
       ClusterSize: { default: Number of members }
-      ClusterToken: { default: Token of the cluster }
+      ClusterToken: { default: Cluster token }
       VpcId: { default: VPC }
       SubnetIds: { default: Subnets }
       Architecture: { default: Architecture }
-      ImageId: { default: Image }
+      ImageId: { default: Image (AMI) }
       InstanceType: { default: Instance type }
-      DataVolumeSize: { default: Size of the data volume }
-      DatabaseQuota: { default: Most that etcd holds }
-      DataVolumeIops: { default: I/O operations a second of the data volume }
-      VolumeKmsKeyArn: { default: Key of the volumes }
+      DataVolumeSize: { default: Data volume size (GiB) }
+      DatabaseQuota: { default: Database quota (GiB) }
+      DataVolumeIops: { default: Data volume IOPS }
+      VolumeKmsKeyArn: { default: KMS key for the volumes }
       DataVolumesOnTermination: { default: Data volumes of terminated instances }
       Snapshots: { default: Snapshots in S3 }
       BundleUrl: { default: etcd-aws bundle }
@@ -45,175 +45,189 @@ Metadata:
       EtcdUrl: { default: etcd release }
       EtcdSha256: { default: SHA-256 of the etcd release }
       Tls: { default: TLS }
-      TlsKmsKeyArn: { default: Key of the secrets }
-      AdminAccess: { default: Access for operators }
+      TlsKmsKeyArn: { default: KMS key for the secrets }
+      AdminAccess: { default: Operator access }
       KeyName: { default: SSH key }
-      SshSecurityGroupId: { default: Source of SSH }
+      SshSecurityGroupId: { default: Source security group for SSH }
       LoadBalancer: { default: Internal load balancer }
       HostedZoneId: { default: Hosted zone }
       DnsName: { default: DNS name }
       Alarms: { default: CloudWatch alarms }
-      AlarmTopicArn: { default: Topic to notify }
+      AlarmTopicArn: { default: SNS topic for alarms }
 
 Parameters:
   ClusterSize:
     Type: String
     Default: '3'
     AllowedValues: ['1', '3', '5', '7']
-    Description: >-
-      How many members. 3 survive the loss of one, 5 of two, 7 of three. Always odd: an even member more tolerates no
-      further loss.
-    ConstraintDescription: 1, 3, 5 or 7. An even number of members tolerates no more losses than one member fewer.
+    Description: The number of etcd members. 3 members tolerate one failure, 5 tolerate two, and 7 tolerate three.
+    ConstraintDescription: must be 1, 3, 5 or 7. An even number tolerates no more failures than the odd number below it.
   ClusterToken:
     Type: String
     Default: ''
     AllowedPattern: '[A-Za-z0-9._-]{0,64}'
     Description: >-
-      What the id of the cluster is derived with, so that clusters cannot talk across when addresses are used again.
-      Empty: the name of the stack. Never change it while the cluster lives.
-    ConstraintDescription: at most 64 letters, digits, dots, dashes and underscores.
+      etcd derives the cluster id from this token. Different tokens keep clusters apart when IP addresses are reused. If
+      empty, the stack name is used. Never change it after the cluster is created.
+    ConstraintDescription: must be at most 64 letters, digits, dots, dashes and underscores.
   VpcId:
     Type: AWS::EC2::VPC::Id
-    Description: The VPC of the subnets.
+    Description: The VPC that contains the subnets.
   SubnetIds:
     Type: List<AWS::EC2::Subnet::Id>
-    Description: Subnets to spread the members over, best one in each of three zones. They must reach AWS's endpoints.
+    Description: >-
+      The subnets for the members, ideally one in each of three availability zones. They must be able to reach the AWS
+      API endpoints.
   Architecture:
     Type: String
     Default: amd64
     AllowedValues: [amd64, arm64]
-    Description: Must fit the instance type and the etcd release.
+    Description: The processor architecture. It must match the instance type and the etcd release.
   ImageId:
     Type: AWS::EC2::Image::Id
     Description: >-
-      Amazon Linux 2023 or Debian, for the architecture above. `scripts/deploy stack` looks up the newest one when it creates
-      the stack, and later only if you ask for it, because a change replaces the machines one by one. The root device must be
-      /dev/xvda.
+      An image (AMI) of Amazon Linux 2023 or Debian for this architecture. Its root device must be /dev/xvda. A change
+      replaces the instances one by one. `scripts/deploy stack` looks up the newest image when it creates the stack, and
+      later only with --newest-image.
   InstanceType:
     Type: String
     Default: ''
     AllowedPattern: '([a-z0-9-]+\.[a-z0-9-]+)?'
-    Description: 'Empty: t3.medium or t4g.medium, which is enough to try it. etcd wants fast disks more than processors.'
-    ConstraintDescription: an instance type such as m7g.large, or empty.
+    Description: >-
+      The EC2 instance type. If empty, t3.medium or t4g.medium is used, which is enough for a trial. Fast disks matter
+      more to etcd than fast processors.
+    ConstraintDescription: must be an instance type such as m7g.large, or empty.
   DataVolumeSize:
     Type: Number
     Default: 20
     MinValue: 4
     MaxValue: 1024
-    Description: GiB for /var/lib/etcd. It should be four times the quota; the rest is etcd's log and what was set aside.
+    Description: >-
+      The size of the volume for /var/lib/etcd, in GiB. It should be four times DatabaseQuota, because it also holds
+      etcd's write-ahead log and old data that was set aside.
   DatabaseQuota:
     Type: Number
     Default: 2
     MinValue: 1
     MaxValue: 8
-    Description: GiB. If one member reaches it, the whole cluster refuses writes. A change replaces all nodes, one after another.
+    Description: >-
+      The maximum size of etcd's database, in GiB. If one member reaches it, the whole cluster refuses writes. A change
+      replaces the instances one by one.
   DataVolumeIops:
     Type: Number
     Default: 3000
     MinValue: 3000
     MaxValue: 16000
-    Description: For the gp3 volume. 3000 are included in its price; more want a GiB of the volume for each 500.
+    Description: >-
+      The I/O operations per second (IOPS) of the gp3 data volume. Its price includes 3000. A higher value requires 1
+      GiB of volume size per 500 IOPS.
   VolumeKmsKeyArn:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
     Description: >-
-      The KMS key for all volumes. Empty: the account's default key for EBS. The service-linked role of Auto Scaling
-      needs to be allowed to use a key of your own, or no instance starts.
-    ConstraintDescription: the ARN of a KMS key, or empty.
+      The KMS key that encrypts all volumes. If empty, the account's default key for EBS is used. If you use your own
+      key, allow the service-linked role of Auto Scaling to use it. Otherwise no instance starts.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
   DataVolumesOnTermination:
     Type: String
     Default: delete
     AllowedValues: [delete, keep]
     Description: >-
-      delete: a terminated instance takes its copy with it; the cluster has the others. keep: volumes stay (and cost)
-      until you delete them, also after the stack is deleted.
+      With delete, a data volume is deleted with its instance; the other members have copies of the data. With keep, the
+      volumes remain and cost money until you delete them, even after the stack is deleted.
   Snapshots:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
     Description: >-
-      Saves etcd's data every 30 minutes in an S3 bucket of its own. The bucket stays (and costs) until you delete it, also
-      after the stack is deleted.
+      Whether to save a snapshot of etcd's data every 30 minutes in a new S3 bucket. The bucket remains and costs money
+      until you delete it, even after the stack is deleted.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
-    Description: The bundle that `scripts/deploy bundle` makes, in a bucket of this region. `scripts/deploy stack` puts it there.
-    ConstraintDescription: s3://bucket/key, and no dots in the bucket's name.
+    Description: >-
+      The S3 URL of the bundle that `scripts/deploy bundle` creates. The bucket must be in this region. `scripts/deploy
+      stack` uploads the bundle.
+    ConstraintDescription: must be s3://bucket/key, without dots in the bucket name.
   BundleSha256:
     Type: String
     AllowedPattern: '[0-9a-f]{64}'
-    Description: As `scripts/deploy bundle` prints it.
-    ConstraintDescription: 64 hexadecimal digits in lower case.
+    Description: The SHA-256 checksum of the bundle. `scripts/deploy bundle` prints it.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits.
   EtcdUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
     Description: >-
-      A release archive of etcd for the architecture above, in a bucket of this region. `scripts/deploy stack` puts it there.
-    ConstraintDescription: s3://bucket/key, and no dots in the bucket's name.
+      The S3 URL of an etcd release archive for this architecture. The bucket must be in this region. `scripts/deploy
+      stack` uploads the archive.
+    ConstraintDescription: must be s3://bucket/key, without dots in the bucket name.
   EtcdSha256:
     Type: String
     AllowedPattern: '[0-9a-f]{64}'
-    Description: From the SHA256SUMS file of the release.
-    ConstraintDescription: 64 hexadecimal digits in lower case.
+    Description: The SHA-256 checksum of the etcd archive, from the SHA256SUMS file of the release.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits.
   Tls:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
     Description: >-
-      yes: the cluster makes its own certificate authority, in a secret of this stack, and all sides need a certificate. no:
-      whoever is in the client security group reads and writes everything. Never change it while the cluster lives.
+      With yes, the cluster creates its own certificate authority in a secret of this stack, and members and clients
+      need a certificate. With no, every machine in the client security group can read and write all data. Never change
+      it after the cluster is created.
   TlsKmsKeyArn:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
-    Description: 'The KMS key for the secrets. Empty: the account''s default key for Secrets Manager.'
-    ConstraintDescription: the ARN of a KMS key, or empty.
+    Description: >-
+      The KMS key that encrypts the TLS secrets. If empty, the account's default key for Secrets Manager is used.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
   AdminAccess:
     Type: String
     Default: session-manager
     AllowedValues: [session-manager, ssh, none]
-    Description: How operators get onto a node. With session-manager nothing listens.
+    Description: How operators log in to an instance. session-manager requires no open inbound port.
   KeyName:
     Type: String
     Default: ''
-    Description: 'For ssh: the name of the EC2 key pair.'
+    Description: The name of the EC2 key pair. Required if AdminAccess is ssh.
   SshSecurityGroupId:
     Type: String
     Default: ''
     AllowedPattern: '(sg-[0-9a-f]{8,17})?'
-    Description: 'For ssh: the security group of the machines that it may come from.'
-    ConstraintDescription: the id of a security group, or empty.
+    Description: The security group of the machines that may connect with SSH. Required if AdminAccess is ssh.
+    ConstraintDescription: must be the id of a security group, or empty.
   LoadBalancer:
     Type: String
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: >-
-      An internal network load balancer, for clients that cannot follow changing endpoints. Clients that can should
-      have the endpoints themselves (`scripts/endpoints`).
+      Whether to create an internal Network Load Balancer, for clients that cannot update their list of endpoints. Other
+      clients should connect to the members directly (see `scripts/endpoints`).
   HostedZoneId:
     Type: String
     Default: ''
     AllowedPattern: '(Z[A-Z0-9]{5,31})?'
-    Description: The private hosted zone for a name of the load balancer.
-    ConstraintDescription: the id of a hosted zone, or empty.
+    Description: The private Route 53 hosted zone for DnsName.
+    ConstraintDescription: must be the id of a hosted zone, or empty.
   DnsName:
     Type: String
     Default: ''
     AllowedPattern: '([A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+)?'
-    Description: 'That name, in the zone: etcd.example.internal.'
-    ConstraintDescription: a DNS name without a dot at its end, or empty.
+    Description: >-
+      An optional DNS name for the load balancer, such as etcd.example.internal. It must be in the hosted zone.
+    ConstraintDescription: must be a DNS name without a trailing dot, or empty.
   Alarms:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
-    Description: Six alarms, and six metrics that each node sends every minute.
+    Description: Whether to create up to six CloudWatch alarms. Each node then sends up to six metrics every minute.
   AlarmTopicArn:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:sns:[a-z0-9-]+:\d{12}:[A-Za-z0-9_.-]+)?'
     Description: The SNS topic that the alarms notify.
-    ConstraintDescription: the ARN of a topic, or empty.
+    ConstraintDescription: must be the ARN of a topic, or empty.
 
 Rules:
   SubnetsAreOfTheVpc:
@@ -224,22 +238,22 @@ Rules:
     RuleCondition: !Equals [!Ref AdminAccess, ssh]
     Assertions:
       - Assert: !Not [!Equals [!Ref KeyName, '']]
-        AssertDescription: SSH needs the name of a key pair in KeyName.
+        AssertDescription: AdminAccess=ssh requires KeyName.
       - Assert: !Not [!Equals [!Ref SshSecurityGroupId, '']]
-        AssertDescription: SSH needs the security group it may come from in SshSecurityGroupId.
+        AssertDescription: AdminAccess=ssh requires SshSecurityGroupId.
   ANameNeedsALoadBalancer:
     RuleCondition: !Not [!Equals [!Ref DnsName, '']]
     Assertions:
       - Assert: !Equals [!Ref LoadBalancer, 'yes']
-        AssertDescription: The DNS name is that of the load balancer. Say LoadBalancer=yes.
+        AssertDescription: DnsName requires LoadBalancer=yes, because the name points to the load balancer.
       - Assert: !Not [!Equals [!Ref HostedZoneId, '']]
-        AssertDescription: A DNS name needs the hosted zone that it is in.
+        AssertDescription: DnsName requires HostedZoneId.
 
 Mappings:
   ByArchitecture:
     amd64: { InstanceType: t3.medium }
     arm64: { InstanceType: t4g.medium }
-  Size: # one instance more while a node is replaced
+  Size: # one extra instance while a node is replaced
     '1': { WithOneMore: '2' }
     '3': { WithOneMore: '4' }
     '5': { WithOneMore: '6' }
@@ -269,21 +283,21 @@ Resources:
   ClientSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'May use the etcd of ${AWS::StackName}'
+      GroupDescription: !Sub 'Clients of the etcd cluster ${AWS::StackName}'
       VpcId: !Ref VpcId
       SecurityGroupEgress:
-        # Without any rule EC2 would add one that allows everything.
-        - { IpProtocol: icmp, FromPort: -1, ToPort: -1, CidrIp: 127.0.0.1/32, Description: Nothing but what is below }
+        # Without a rule, EC2 would add one that allows all outbound traffic.
+        - { IpProtocol: icmp, FromPort: -1, ToPort: -1, CidrIp: 127.0.0.1/32, Description: Placeholder rule }
       Tags:
         - { Key: Name, Value: !Sub '${AWS::StackName}-client' }
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
   PeerSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'The members of the etcd of ${AWS::StackName}'
+      GroupDescription: !Sub 'Members of the etcd cluster ${AWS::StackName}'
       VpcId: !Ref VpcId
       SecurityGroupEgress:
-        - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: AWS }
+        - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: HTTPS to AWS }
       Tags:
         - { Key: Name, Value: !Sub '${AWS::StackName}-peer' }
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
@@ -313,7 +327,7 @@ Resources:
       IpProtocol: tcp
       FromPort: 2379
       ToPort: 2380
-      Description: Members and etcd-aws among themselves
+      Description: etcd and etcd-aws between members
   PeersFromPeers:
     Type: AWS::EC2::SecurityGroupIngress
     Properties:
@@ -322,7 +336,7 @@ Resources:
       IpProtocol: tcp
       FromPort: 2379
       ToPort: 2380
-      Description: Members and etcd-aws among themselves
+      Description: etcd and etcd-aws between members
   SshFromOperators:
     Type: AWS::EC2::SecurityGroupIngress
     Condition: HasSsh
@@ -334,11 +348,11 @@ Resources:
       ToPort: 22
       Description: SSH for operators
 
-  # --- What a node may do --------------------------------------------------------------------------------------------
+  # --- Permissions -----------------------------------------------------------------------------------------------------
   NodeRole:
     Type: AWS::IAM::Role
     Properties:
-      Description: !Sub 'The etcd members of ${AWS::StackName}'
+      Description: !Sub 'Members of the etcd cluster ${AWS::StackName}'
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -346,12 +360,12 @@ Resources:
             Principal: { Service: ec2.amazonaws.com }
             Action: sts:AssumeRole
       Policies:
-        # What the program calls, and nothing else: `scripts/iam-policy` prints the same.
+        # Only the actions that etcd-aws calls. `scripts/iam-policy` prints the same policy.
         - PolicyName: etcd-aws
           PolicyDocument:
             Version: '2012-10-17'
             Statement:
-              # These accept no resource and no tag condition.
+              # These actions cannot be restricted to a resource or a tag.
               - Sid: SeeTheGroup
                 Effect: Allow
                 Action:
@@ -362,7 +376,7 @@ Resources:
               - Sid: SeeTheHooks
                 Effect: Allow
                 Action: autoscaling:DescribeLifecycleHooks
-                Resource: '*' # accepts no resource
+                Resource: '*' # cannot be restricted to a resource
               - Sid: CompleteHooks
                 Effect: Allow
                 Action:
@@ -378,7 +392,7 @@ Resources:
                   'Null': { 'aws:TagKeys': 'false' }
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
-  # What `etcd-aws setup` does at a node's first boot.
+  # Permissions for `etcd-aws setup` at the first boot.
   InstallPolicy:
     Type: AWS::IAM::RolePolicy
     Properties:
@@ -390,7 +404,7 @@ Resources:
           - Sid: TellTheStack
             Effect: Allow
             Action: cloudformation:SignalResource
-            # Whoever names the stack is asked for stack/NAME/*, with an asterisk.
+            # A request with the stack's name is checked against stack/NAME/*, including the asterisk.
             Resource: !Sub 'arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*'
           - Sid: FetchTheBundle
             Effect: Allow
@@ -404,7 +418,7 @@ Resources:
             Resource: !Sub
               - arn:${AWS::Partition}:s3:::${Object}
               - Object: !Select [1, !Split ['s3://', !Ref EtcdUrl]]
-          # The first node puts the authority there.
+          # The first node stores the certificate authority in the secret.
           - !If
             - HasTls
             - Sid: UseTheAuthority
@@ -452,7 +466,7 @@ Resources:
           - Sid: SendMetrics
             Effect: Allow
             Action: cloudwatch:PutMetricData
-            Resource: '*' # accepts no resource
+            Resource: '*' # cannot be restricted to a resource
             Condition:
               StringEquals: { 'cloudwatch:namespace': etcd-aws }
   AuditPolicy:
@@ -467,7 +481,7 @@ Resources:
             Effect: Allow
             Action: logs:PutLogEvents
             Resource: !Sub 'arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/etcd-aws/${AWS::StackName}:log-stream:audit'
-  # What the agent of Session Manager needs; less than AWS's managed policy, which reads every parameter of the account.
+  # Permissions for the Session Manager agent. AWS's managed policy would also allow reading all parameters of the account.
   SessionManagerPolicy:
     Type: AWS::IAM::RolePolicy
     Condition: HasSessionManager
@@ -485,7 +499,7 @@ Resources:
               - ssmmessages:CreateDataChannel
               - ssmmessages:OpenControlChannel
               - ssmmessages:OpenDataChannel
-            Resource: '*' # the channels accept no resource
+            Resource: '*' # the channel actions cannot be restricted to a resource
   NodeProfile:
     Type: AWS::IAM::InstanceProfile
     Properties:
@@ -496,7 +510,7 @@ Resources:
     Type: AWS::SecretsManager::Secret
     Condition: HasTls
     Properties:
-      Description: !Sub 'Signs the certificates of the etcd of ${AWS::StackName}. Only for its members'
+      Description: !Sub 'Certificate authority of the etcd cluster ${AWS::StackName}. Only members may read it'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
@@ -504,7 +518,7 @@ Resources:
     Type: AWS::SecretsManager::Secret
     Condition: HasTls
     Properties:
-      Description: !Sub 'The certificate for clients of the etcd of ${AWS::StackName}'
+      Description: !Sub 'Client certificate for the etcd cluster ${AWS::StackName}'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
@@ -517,7 +531,7 @@ Resources:
       RetentionInDays: 365
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
-  # One for all nodes. They need not be allowed to make streams.
+  # All nodes share one stream, so they need no permission to create streams.
   AuditStream:
     Type: AWS::Logs::LogStream
     Properties:
@@ -540,7 +554,7 @@ Resources:
         ServerSideEncryptionConfiguration:
           - ServerSideEncryptionByDefault: { SSEAlgorithm: AES256 }
       LifecycleConfiguration:
-        Rules: # etcd-aws itself deletes old snapshots. A rule by age would also delete the last one.
+        Rules: # etcd-aws itself deletes old snapshots. An expiration rule would also delete the last one.
           - Id: incomplete-uploads
             Status: Enabled
             AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 }
@@ -567,7 +581,7 @@ Resources:
         MetadataOptions:
           HttpEndpoint: enabled
           HttpTokens: required
-          HttpPutResponseHopLimit: 1 # the machine itself, and no container with a network of its own
+          HttpPutResponseHopLimit: 1 # blocks containers that have their own network
         Monitoring: { Enabled: false }
         NetworkInterfaces:
           - DeviceIndex: 0
@@ -642,7 +656,7 @@ Resources:
                   rpm -U ./*.rpm
               fi
               rm ./*.deb ./*.rpm
-              trap - EXIT # setup tells of itself
+              trap - EXIT # setup reports its own failures to CloudFormation
               etcd-aws setup --role member \
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
@@ -650,7 +664,7 @@ Resources:
                   --signal '${AWS::StackName}/Group'
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If [HasTls, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
-              # What clients call is in the certificates, or they would refuse the connection.
+              # The certificates must contain the names that clients connect to.
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
               # Without a load balancer, health and metrics stay on the loopback interface.
@@ -661,8 +675,8 @@ Resources:
 
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup
-    # A group that is replaced would be another, empty cluster. Its fixed name makes that fail; should it not, the old
-    # one stays.
+    # A new group would be a new, empty cluster. The fixed name makes a replacement fail. If the group is replaced
+    # anyway, the old one is kept.
     DeletionPolicy: Delete
     UpdateReplacePolicy: Retain
     CreationPolicy:
@@ -670,10 +684,10 @@ Resources:
         Count: !Ref ClusterSize
         Timeout: PT20M
     UpdatePolicy:
-      # One more is launched, joins and reports itself ready, a voter of a cluster with quorum; then one of the old ones is
-      # terminated. CloudFormation does not wait for its hook, so that old ones may be held side by side. What keeps quorum
-      # is etcd-aws, which completes the hook only when its member has left safely. A node that does not become ready,
-      # which it cannot without quorum, stops the update and rolls it back.
+      # CloudFormation launches one extra instance, waits until it is a voter in a cluster with quorum, and then terminates
+      # an old one. It does not wait for the terminate hook, so several old instances may wait at the same time. etcd-aws
+      # protects the quorum: it completes the hook only after the member has left safely. If a new node does not become
+      # ready, for example without quorum, the update is rolled back.
       AutoScalingRollingUpdate:
         MaxBatchSize: 1
         MinInstancesInService: !Ref ClusterSize
@@ -693,7 +707,7 @@ Resources:
       LaunchTemplate:
         LaunchTemplateId: !Ref LaunchTemplate
         Version: !GetAtt LaunchTemplate.LatestVersionNumber
-      # Never ELB: a cluster without quorum fails every such check, and the group would terminate all that has data.
+      # Never use ELB: without quorum every node fails that check, and the group would terminate all nodes with their data.
       HealthCheckType: EC2
       HealthCheckGracePeriod: 300
       TerminationPolicies: [OldestLaunchTemplate, OldestInstance]
@@ -701,12 +715,12 @@ Resources:
         - Granularity: 1Minute
       TargetGroupARNs: !If [HasLoadBalancer, [!Ref TargetGroup], !Ref 'AWS::NoValue']
       LifecycleHookSpecificationList:
-        # Completed when this node's etcd is a healthy voter. An instance that never gets there is replaced.
+        # Completed when this node's etcd is a healthy voter. After the timeout, the instance is replaced.
         - LifecycleHookName: etcd-aws-launch
           LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING
           HeartbeatTimeout: 1200
           DefaultResult: ABANDON
-        # Completed when this node has handed over and left. A machine that is broken cannot say so, and goes.
+        # Completed when this node's member has left the cluster. A broken instance is terminated after the timeout.
         - LifecycleHookName: etcd-aws-terminate
           LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
           HeartbeatTimeout: 300
@@ -720,7 +734,7 @@ Resources:
     Type: AWS::EC2::SecurityGroup
     Condition: HasLoadBalancer
     Properties:
-      GroupDescription: !Sub 'The load balancer of the etcd of ${AWS::StackName}'
+      GroupDescription: !Sub 'Load balancer of the etcd cluster ${AWS::StackName}'
       VpcId: !Ref VpcId
       SecurityGroupIngress:
         - IpProtocol: tcp
@@ -793,7 +807,7 @@ Resources:
       Protocol: TCP
       Port: 2379
       TargetType: instance
-      # An open port says nothing about quorum. /readyz reads through it, and from etcd 3.6 on also refuses for a learner.
+      # An open port does not prove quorum. /readyz requires quorum, and since etcd 3.6 it also fails on a learner.
       HealthCheckProtocol: HTTP
       HealthCheckPort: '2381'
       HealthCheckPath: /readyz
@@ -803,7 +817,7 @@ Resources:
       TargetGroupAttributes:
         - { Key: preserve_client_ip.enabled, Value: 'false' }
         - { Key: deregistration_delay.timeout_seconds, Value: '30' }
-        # Watches are long connections to a member that may be gone.
+        # Otherwise long-lived watches would stay connected to a member that may be gone.
         - { Key: deregistration_delay.connection_termination.enabled, Value: 'true' }
       Tags:
         - { Key: Name, Value: !Ref AWS::StackName }
@@ -836,8 +850,8 @@ Resources:
     Condition: HasAlarms
     Properties:
       AlarmDescription: >-
-        A node's etcd does not serve as a member of the cluster, or no node reports. On the node: systemctl status
-        etcd-aws etcd, and curl 127.0.0.1:2378/status.
+        etcd on a node is not a healthy voter, or no node sends metrics. On the node, run "systemctl status etcd-aws
+        etcd" and "curl 127.0.0.1:2378/status".
       Namespace: etcd-aws
       MetricName: Ready
       Dimensions:
@@ -880,8 +894,8 @@ Resources:
     Condition: HasAlarms
     Properties:
       AlarmDescription: >-
-        For eight of ten minutes the members have not been the group's instances: a dead member that cannot be removed,
-        or a node that cannot join. curl 127.0.0.1:2378/status on a node says why.
+        The members have not matched the group's instances for 8 of the last 10 minutes. A dead member cannot be
+        removed, or a node cannot join. To see why, run "curl 127.0.0.1:2378/status" on a node.
       Namespace: etcd-aws
       MetricName: Converged
       Dimensions:
@@ -902,8 +916,8 @@ Resources:
     Condition: HasCertificateAlarm
     Properties:
       AlarmDescription: >-
-        A certificate, or the authority, expires within 21 days. Then nodes and clients cannot connect. On the node:
-        journalctl -u etcd-aws-certificates, and the runbook "Rotate certificates".
+        A certificate or the certificate authority expires within 21 days. After that, nodes and clients cannot connect.
+        On the node, run "journalctl -u etcd-aws-certificates". See "Rotate certificates" in docs/runbooks.md.
       Namespace: etcd-aws
       MetricName: CertificateDays
       Dimensions:
@@ -913,7 +927,7 @@ Resources:
       EvaluationPeriods: 1
       Threshold: 21
       ComparisonOperator: LessThanThreshold
-      TreatMissingData: notBreaching # the alarm Ready is for nodes that do not report
+      TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       Tags:
@@ -934,7 +948,7 @@ Resources:
       EvaluationPeriods: 2
       Threshold: 85
       ComparisonOperator: GreaterThanThreshold
-      TreatMissingData: notBreaching # the alarm Ready is for nodes that do not report
+      TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       Tags:
@@ -944,8 +958,8 @@ Resources:
     Condition: HasBackupAlarm
     Properties:
       AlarmDescription: >-
-        Snapshots are missing, or a test could not restore one. The data cannot be brought back if the nodes are lost. On a
-        node: journalctl -u etcd-aws | grep snapshot.
+        Snapshots are missing, or a restore drill failed. If the nodes are lost now, you may be unable to restore the
+        data. On a node, run "journalctl -u etcd-aws | grep snapshot".
       Namespace: etcd-aws
       MetricName: BackedUp
       Dimensions:
@@ -955,7 +969,7 @@ Resources:
       EvaluationPeriods: 3
       Threshold: 1
       ComparisonOperator: LessThanThreshold
-      TreatMissingData: notBreaching # the alarm Ready is for nodes that do not report
+      TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       Tags:
@@ -964,19 +978,20 @@ Resources:
 Outputs:
   ClientSecretArn:
     Condition: HasTls
-    Description: The secret with the certificate for clients. A proxy's TlsClientSecretArn.
+    Description: The secret that contains the client certificate. Use it as TlsClientSecretArn of a proxy stack.
     Value: !Ref ClientSecret
     Export: { Name: !Sub '${AWS::StackName}-ClientSecretArn' }
   SnapshotLocation:
     Condition: HasSnapshots
-    Description: Where the snapshots are, ETCD_AWS_SNAPSHOT_LOCATION.
+    Description: The location of the snapshots (ETCD_AWS_SNAPSHOT_LOCATION).
     Value: !Sub 's3://${SnapshotBucket}'
   GroupName:
-    Description: The auto scaling group. A proxy's PROXY_ASG; `scripts/endpoints --group` prints the members' addresses.
+    Description: >-
+      The auto scaling group of the members. Use it as PROXY_ASG of a proxy, or with `scripts/endpoints --group`.
     Value: !Ref Group
     Export: { Name: !Sub '${AWS::StackName}-GroupName' }
   ClientSecurityGroupId:
-    Description: Give it to the machines that may use this etcd.
+    Description: The client security group. Attach it to the machines that may use this cluster.
     Value: !Ref ClientSecurityGroup
     Export: { Name: !Sub '${AWS::StackName}-ClientSecurityGroupId' }
   PeerSecurityGroupId:
@@ -984,20 +999,20 @@ Outputs:
     Value: !Ref PeerSecurityGroup
     Export: { Name: !Sub '${AWS::StackName}-PeerSecurityGroupId' }
   NodeRoleArn:
-    Description: The role of the members.
+    Description: The IAM role of the members.
     Value: !GetAtt NodeRole.Arn
   ClientScheme:
-    Description: What clients speak.
+    Description: The URL scheme for clients, http or https.
     Value: !If [HasTls, https, http]
     Export: { Name: !Sub '${AWS::StackName}-ClientScheme' }
   EndpointsCommand:
-    Description: Prints the endpoints as they are now.
+    Description: A command that prints the current endpoints.
     Value: !Sub
       - scripts/endpoints --group ${Group} --scheme ${Scheme}
       - Scheme: !If [HasTls, https, http]
   Endpoint:
     Condition: HasLoadBalancer
-    Description: The one endpoint that does not change.
+    Description: The endpoint of the load balancer. It does not change when members are replaced.
     Value: !Sub
       - '${Scheme}://${Name}:2379'
       - Scheme: !If [HasTls, https, http]

@@ -1,7 +1,8 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
-  Machines that are no members of an etcd cluster and need its endpoints: etcd-aws keeps a file of them up to date, and
-  an etcd gateway on loopback if you like. They may change nothing, neither in AWS nor in etcd's membership.
+  Proxies: instances that use an etcd cluster without being members. etcd-aws keeps a file with the cluster's endpoints
+  up to date. An optional etcd gateway listens on the loopback interface. Proxies cannot change AWS resources or etcd's
+  membership.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -10,9 +11,9 @@ Metadata:
         Parameters: [PeersGroupName, ClientSecurityGroupId]
       - Label: { default: Network }
         Parameters: [VpcId, SubnetIds]
-      - Label: { default: Machines }
+      - Label: { default: Instances }
         Parameters: [Size, Architecture, ImageId, InstanceType]
-      - Label: { default: 'Releases, each checked against its SHA-256' }
+      - Label: { default: Software (verified with SHA-256) }
         Parameters: [BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: TLS }
         Parameters: [TlsClientSecretArn, TlsKmsKeyArn]
@@ -20,99 +21,101 @@ Metadata:
         Parameters: [AdminAccess]
     ParameterLabels:
       PeersGroupName: { default: Auto scaling group of the members }
-      ClientSecurityGroupId: { default: Security group of clients }
+      ClientSecurityGroupId: { default: Client security group }
       VpcId: { default: VPC }
       SubnetIds: { default: Subnets }
-      Size: { default: Number of machines }
+      Size: { default: Number of instances }
       Architecture: { default: Architecture }
-      ImageId: { default: Image }
+      ImageId: { default: Image (AMI) }
       InstanceType: { default: Instance type }
       BundleUrl: { default: etcd-aws bundle }
       BundleSha256: { default: SHA-256 of the bundle }
       EtcdUrl: { default: etcd release }
       EtcdSha256: { default: SHA-256 of the etcd release }
-      TlsClientSecretArn: { default: Certificate for clients }
-      TlsKmsKeyArn: { default: Key of its secret }
-      AdminAccess: { default: Access for operators }
+      TlsClientSecretArn: { default: Secret with the client certificate }
+      TlsKmsKeyArn: { default: KMS key of the secret }
+      AdminAccess: { default: Operator access }
 
 Parameters:
   PeersGroupName:
     Type: String
     AllowedPattern: '[A-Za-z0-9._-]{1,255}'
     Description: The output GroupName of the members' stack.
-    ConstraintDescription: the name of an auto scaling group.
+    ConstraintDescription: must be the name of an auto scaling group.
   ClientSecurityGroupId:
     Type: AWS::EC2::SecurityGroup::Id
     Description: The output ClientSecurityGroupId of the members' stack.
   VpcId:
     Type: AWS::EC2::VPC::Id
-    Description: The VPC of the subnets.
+    Description: The VPC that contains the subnets.
   SubnetIds:
     Type: List<AWS::EC2::Subnet::Id>
-    Description: Subnets for the machines. They must reach AWS's endpoints and the members.
+    Description: The subnets for the instances. They must be able to reach the AWS API endpoints and the members.
   Size:
     Type: Number
     Default: 1
     MinValue: 1
     MaxValue: 100
-    Description: How many machines.
+    Description: The number of instances.
   Architecture:
     Type: String
     Default: amd64
     AllowedValues: [amd64, arm64]
-    Description: Must fit the instance type and the etcd release.
+    Description: The processor architecture. It must match the instance type and the etcd release.
   ImageId:
     Type: AWS::EC2::Image::Id
     Description: >-
-      Amazon Linux 2023 or Debian, for the architecture above. `scripts/deploy stack` looks up the newest one when it creates
-      the stack, and later only if you ask for it, because a change replaces the machines one by one. The root device must be
-      /dev/xvda.
+      An image (AMI) of Amazon Linux 2023 or Debian for this architecture. Its root device must be /dev/xvda. A change
+      replaces the instances one by one. `scripts/deploy stack` looks up the newest image when it creates the stack, and
+      later only with --newest-image.
   InstanceType:
     Type: String
     Default: ''
     AllowedPattern: '([a-z0-9-]+\.[a-z0-9-]+)?'
-    Description: 'Empty: t3.small or t4g.small.'
-    ConstraintDescription: an instance type such as m7g.large, or empty.
+    Description: The EC2 instance type. If empty, t3.small or t4g.small is used.
+    ConstraintDescription: must be an instance type such as m7g.large, or empty.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
-    Description: The bundle that `scripts/deploy bundle` makes, in a bucket of this region. `scripts/deploy stack` puts it there.
-    ConstraintDescription: s3://bucket/key, and no dots in the bucket's name.
+    Description: >-
+      The S3 URL of the bundle that `scripts/deploy bundle` creates. The bucket must be in this region. `scripts/deploy
+      stack` uploads the bundle.
+    ConstraintDescription: must be s3://bucket/key, without dots in the bucket name.
   BundleSha256:
     Type: String
     AllowedPattern: '[0-9a-f]{64}'
-    Description: As `scripts/deploy bundle` prints it.
-    ConstraintDescription: 64 hexadecimal digits in lower case.
+    Description: The SHA-256 checksum of the bundle. `scripts/deploy bundle` prints it.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits.
   EtcdUrl:
     Type: String
     Default: ''
     AllowedPattern: '(s3://[a-z0-9-]+/[A-Za-z0-9/_.-]+)?'
     Description: >-
-      For a gateway, which forwards 127.0.0.1:2379 to the members: a release archive of etcd in a bucket of this region.
-      `scripts/deploy stack` puts it there.
-    ConstraintDescription: s3://bucket/key, and no dots in the bucket's name; or empty.
+      The S3 URL of an etcd release archive, in a bucket of this region. If set, each instance runs an etcd gateway that
+      forwards 127.0.0.1:2379 to the members. `scripts/deploy stack` uploads the archive.
+    ConstraintDescription: must be empty, or s3://bucket/key without dots in the bucket name.
   EtcdSha256:
     Type: String
     Default: ''
     AllowedPattern: '([0-9a-f]{64})?'
-    Description: From the SHA256SUMS file of the release.
-    ConstraintDescription: 64 hexadecimal digits in lower case, or empty.
+    Description: The SHA-256 checksum of the etcd archive, from the SHA256SUMS file of the release.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits, or empty.
   TlsClientSecretArn:
     Type: String
     AllowedPattern: '(arn:[a-z-]+:secretsmanager:[a-z0-9-]+:\d{12}:secret:[A-Za-z0-9/_+=.@-]+)?'
-    Description: The output ClientSecretArn of the members' stack. Empty for members without TLS.
-    ConstraintDescription: the ARN of a secret, or empty.
+    Description: The output ClientSecretArn of the members' stack. Leave it empty if the members do not use TLS.
+    ConstraintDescription: must be the ARN of a secret, or empty.
   TlsKmsKeyArn:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
-    Description: As for the members.
-    ConstraintDescription: the ARN of a KMS key, or empty.
+    Description: The same value as TlsKmsKeyArn of the members' stack.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
   AdminAccess:
     Type: String
     Default: session-manager
     AllowedValues: [session-manager, none]
-    Description: How operators get onto a node. With session-manager nothing listens.
+    Description: How operators log in to an instance. session-manager requires no open inbound port.
 
 Rules:
   SubnetsAreOfTheVpc:
@@ -123,7 +126,7 @@ Rules:
     RuleCondition: !Not [!Equals [!Ref EtcdUrl, '']]
     Assertions:
       - Assert: !Not [!Equals [!Ref EtcdSha256, '']]
-        AssertDescription: With EtcdUrl, EtcdSha256 must be given.
+        AssertDescription: EtcdUrl requires EtcdSha256.
 
 Mappings:
   ByArchitecture:
@@ -141,17 +144,17 @@ Resources:
   SecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'The machines of ${AWS::StackName}'
+      GroupDescription: !Sub 'etcd proxies of ${AWS::StackName}'
       VpcId: !Ref VpcId
       SecurityGroupEgress:
-        - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: AWS }
+        - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: HTTPS to AWS }
       Tags:
         - { Key: Name, Value: !Ref AWS::StackName }
 
   Role:
     Type: AWS::IAM::Role
     Properties:
-      Description: !Sub 'The machines of ${AWS::StackName}'
+      Description: !Sub 'etcd proxies of ${AWS::StackName}'
       AssumeRolePolicyDocument:
         Version: '2012-10-17'
         Statement:
@@ -159,12 +162,12 @@ Resources:
             Principal: { Service: ec2.amazonaws.com }
             Action: sts:AssumeRole
       Policies:
-        # What the program calls, and nothing else: `scripts/iam-policy proxy` prints the same.
+        # Only the actions that etcd-aws calls. `scripts/iam-policy proxy` prints the same policy.
         - PolicyName: etcd-aws
           PolicyDocument:
             Version: '2012-10-17'
             Statement:
-              # These accept no resource and no tag condition.
+              # These actions cannot be restricted to a resource or a tag.
               - Sid: SeeTheGroup
                 Effect: Allow
                 Action:
@@ -173,7 +176,7 @@ Resources:
                 Resource: '*'
       Tags:
         - { Key: Name, Value: !Ref AWS::StackName }
-  # What `etcd-aws setup` does at a machine's first boot.
+  # Permissions for `etcd-aws setup` at the first boot.
   InstallPolicy:
     Type: AWS::IAM::RolePolicy
     Properties:
@@ -185,7 +188,7 @@ Resources:
           - Sid: TellTheStack
             Effect: Allow
             Action: cloudformation:SignalResource
-            # Whoever names the stack is asked for stack/NAME/*, with an asterisk.
+            # A request with the stack's name is checked against stack/NAME/*, including the asterisk.
             Resource: !Sub 'arn:${AWS::Partition}:cloudformation:${AWS::Region}:${AWS::AccountId}:stack/${AWS::StackName}/*'
           - Sid: FetchTheBundle
             Effect: Allow
@@ -193,7 +196,7 @@ Resources:
             Resource: !Sub
               - arn:${AWS::Partition}:s3:::${Object}
               - Object: !Select [1, !Split ['s3://', !Ref BundleUrl]]
-          # Without a URL there is no part behind s3://, but an element of that number must be there.
+          # The suffix s3://none gives !Select a second element even if EtcdUrl is empty.
           - !If
             - HasEtcd
             - Sid: FetchEtcd
@@ -217,7 +220,7 @@ Resources:
               Action: kms:Decrypt
               Resource: !Ref TlsKmsKeyArn
             - !Ref AWS::NoValue
-  # What the agent of Session Manager needs; less than AWS's managed policy, which reads every parameter of the account.
+  # Permissions for the Session Manager agent. AWS's managed policy would also allow reading all parameters of the account.
   SessionManagerPolicy:
     Type: AWS::IAM::RolePolicy
     Condition: HasSessionManager
@@ -235,7 +238,7 @@ Resources:
               - ssmmessages:CreateDataChannel
               - ssmmessages:OpenControlChannel
               - ssmmessages:OpenDataChannel
-            Resource: '*' # the channels accept no resource
+            Resource: '*' # the channel actions cannot be restricted to a resource
   Profile:
     Type: AWS::IAM::InstanceProfile
     Properties:
@@ -258,7 +261,7 @@ Resources:
         MetadataOptions:
           HttpEndpoint: enabled
           HttpTokens: required
-          HttpPutResponseHopLimit: 1 # the machine itself, and no container with a network of its own
+          HttpPutResponseHopLimit: 1 # blocks containers that have their own network
         Monitoring: { Enabled: false }
         NetworkInterfaces:
           - DeviceIndex: 0
@@ -321,7 +324,7 @@ Resources:
                   rpm -U ./*.rpm
               fi
               rm ./*.deb ./*.rpm
-              trap - EXIT # setup tells of itself
+              trap - EXIT # setup reports its own failures to CloudFormation
               etcd-aws setup --role proxy --group '${PeersGroupName}' ${EtcdOption} ${TlsOption} \
                   ${AgentOption} --ec2-clock \
                   --signal '${AWS::StackName}/Group'
@@ -357,8 +360,8 @@ Resources:
 
 Outputs:
   GroupName:
-    Description: The auto scaling group of these machines.
+    Description: The auto scaling group of the proxies.
     Value: !Ref Group
   SecurityGroupId:
-    Description: The security group of these machines.
+    Description: The security group of the proxies.
     Value: !Ref SecurityGroup

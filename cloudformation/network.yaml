@@ -1,8 +1,8 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
-  A network to try etcd-aws in: a VPC over three availability zones, with three private subnets for the cluster, one
-  public subnet for a single NAT gateway, and a gateway endpoint for S3. Where an account has fewer zones, as in
-  us-west-1, it cannot be used. For production, give etcd-peers.yaml the subnets you have.
+  A network for trying etcd-aws: a VPC with three private subnets for the cluster, one public subnet with a NAT gateway,
+  and a gateway endpoint for S3. It requires three availability zones; us-west-1 has fewer. In production, use
+  etcd-peers.yaml with your own subnets.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -10,8 +10,8 @@ Metadata:
       - Label: { default: Network }
         Parameters: [NetworkName, VpcCidr]
     ParameterLabels:
-      NetworkName: { default: Name of the network }
-      VpcCidr: { default: Addresses of the network }
+      NetworkName: { default: Network name }
+      VpcCidr: { default: VPC address range }
 
 Parameters:
   NetworkName:
@@ -19,13 +19,13 @@ Parameters:
     Default: etcd
     Description: The prefix of the Name tags.
     AllowedPattern: '[A-Za-z][A-Za-z0-9-]{0,127}'
-    ConstraintDescription: letters, digits and dashes, a letter first, at most 128 characters, as the name of a stack.
+    ConstraintDescription: must be at most 128 letters, digits and dashes, starting with a letter.
   VpcCidr:
     Type: String
     Default: 10.60.0.0/16
-    Description: The IPv4 addresses of the VPC, a /16. Each subnet is a /20 of it.
+    Description: The IPv4 address range of the VPC, a /16 CIDR block. Each subnet gets a /20 block of it.
     AllowedPattern: '(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})/16'
-    ConstraintDescription: a CIDR block of the length 16.
+    ConstraintDescription: must be a /16 CIDR block.
 
 Resources:
   Vpc:
@@ -92,7 +92,7 @@ Resources:
       Domain: vpc
       Tags:
         - { Key: Name, Value: !Sub '${NetworkName}-nat' }
-  # One, not one a zone: it costs by the hour. If its zone fails, etcd goes on, but no node can ask AWS anything.
+  # One gateway for all zones, because each costs money. If its zone fails, etcd keeps running, but no node can call AWS.
   NatGateway:
     Type: AWS::EC2::NatGateway
     Properties:
@@ -163,5 +163,5 @@ Outputs:
     Description: The VPC.
     Value: !Ref Vpc
   SubnetIds:
-    Description: The three private subnets, one a zone, separated by commas.
+    Description: The three private subnets, one per availability zone, separated by commas.
     Value: !Join [',', [!Ref PrivateSubnetA, !Ref PrivateSubnetB, !Ref PrivateSubnetC]]

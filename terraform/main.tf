@@ -1,4 +1,4 @@
-# An etcd cluster from the template that the tests of etcd-aws deploy.
+# Deploys an etcd cluster with the tested template cloudformation/etcd-peers.yaml.
 
 terraform {
   required_version = ">= 1.3"
@@ -11,7 +11,7 @@ terraform {
 }
 
 variable "name" {
-  description = "The name of the stack and of the auto scaling group. It cannot change while the cluster lives."
+  description = "The name of the stack and of the auto scaling group. Never change it after the cluster is created."
   type        = string
 }
 

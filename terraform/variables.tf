@@ -1,150 +1,150 @@
 # The parameters of cloudformation/etcd-peers.yaml, in the same words.
 
 variable "ClusterSize" {
-  description = "How many members. 3 survive the loss of one, 5 of two, 7 of three. Always odd: an even member more tolerates no further loss."
+  description = "The number of etcd members. 3 members tolerate one failure, 5 tolerate two, and 7 tolerate three."
   type        = string
   default     = null
 }
 
 variable "ClusterToken" {
-  description = "What the id of the cluster is derived with, so that clusters cannot talk across when addresses are used again. Empty: the name of the stack. Never change it while the cluster lives."
+  description = "etcd derives the cluster id from this token. Different tokens keep clusters apart when IP addresses are reused. If empty, the stack name is used. Never change it after the cluster is created."
   type        = string
   default     = null
 }
 
 variable "VpcId" {
-  description = "The VPC of the subnets."
+  description = "The VPC that contains the subnets."
   type        = string
 }
 
 variable "SubnetIds" {
-  description = "Subnets to spread the members over, best one in each of three zones. They must reach AWS's endpoints."
+  description = "The subnets for the members, ideally one in each of three availability zones. They must be able to reach the AWS API endpoints."
   type        = list(string)
 }
 
 variable "Architecture" {
-  description = "Must fit the instance type and the etcd release."
+  description = "The processor architecture. It must match the instance type and the etcd release."
   type        = string
   default     = null
 }
 
 variable "ImageId" {
-  description = "Amazon Linux 2023 or Debian, for the architecture above. `scripts/deploy stack` looks up the newest one when it creates the stack, and later only if you ask for it, because a change replaces the machines one by one. The root device must be /dev/xvda."
+  description = "An image (AMI) of Amazon Linux 2023 or Debian for this architecture. Its root device must be /dev/xvda. A change replaces the instances one by one. `scripts/deploy stack` looks up the newest image when it creates the stack, and later only with --newest-image."
   type        = string
 }
 
 variable "InstanceType" {
-  description = "Empty: t3.medium or t4g.medium, which is enough to try it. etcd wants fast disks more than processors."
+  description = "The EC2 instance type. If empty, t3.medium or t4g.medium is used, which is enough for a trial. Fast disks matter more to etcd than fast processors."
   type        = string
   default     = null
 }
 
 variable "DataVolumeSize" {
-  description = "GiB for /var/lib/etcd. It should be four times the quota; the rest is etcd's log and what was set aside."
+  description = "The size of the volume for /var/lib/etcd, in GiB. It should be four times DatabaseQuota, because it also holds etcd's write-ahead log and old data that was set aside."
   type        = number
   default     = null
 }
 
 variable "DatabaseQuota" {
-  description = "GiB. If one member reaches it, the whole cluster refuses writes. A change replaces all nodes, one after another."
+  description = "The maximum size of etcd's database, in GiB. If one member reaches it, the whole cluster refuses writes. A change replaces the instances one by one."
   type        = number
   default     = null
 }
 
 variable "DataVolumeIops" {
-  description = "For the gp3 volume. 3000 are included in its price; more want a GiB of the volume for each 500."
+  description = "The I/O operations per second (IOPS) of the gp3 data volume. Its price includes 3000. A higher value requires 1 GiB of volume size per 500 IOPS."
   type        = number
   default     = null
 }
 
 variable "VolumeKmsKeyArn" {
-  description = "The KMS key for all volumes. Empty: the account's default key for EBS. The service-linked role of Auto Scaling needs to be allowed to use a key of your own, or no instance starts."
+  description = "The KMS key that encrypts all volumes. If empty, the account's default key for EBS is used. If you use your own key, allow the service-linked role of Auto Scaling to use it. Otherwise no instance starts."
   type        = string
   default     = null
 }
 
 variable "DataVolumesOnTermination" {
-  description = "delete: a terminated instance takes its copy with it; the cluster has the others. keep: volumes stay (and cost) until you delete them, also after the stack is deleted."
+  description = "With delete, a data volume is deleted with its instance; the other members have copies of the data. With keep, the volumes remain and cost money until you delete them, even after the stack is deleted."
   type        = string
   default     = null
 }
 
 variable "Snapshots" {
-  description = "Saves etcd's data every 30 minutes in an S3 bucket of its own. The bucket stays (and costs) until you delete it, also after the stack is deleted."
+  description = "Whether to save a snapshot of etcd's data every 30 minutes in a new S3 bucket. The bucket remains and costs money until you delete it, even after the stack is deleted."
   type        = string
   default     = null
 }
 
 variable "BundleUrl" {
-  description = "The bundle that `scripts/deploy bundle` makes, in a bucket of this region. `scripts/deploy stack` puts it there."
+  description = "The S3 URL of the bundle that `scripts/deploy bundle` creates. The bucket must be in this region. `scripts/deploy stack` uploads the bundle."
   type        = string
 }
 
 variable "BundleSha256" {
-  description = "As `scripts/deploy bundle` prints it."
+  description = "The SHA-256 checksum of the bundle. `scripts/deploy bundle` prints it."
   type        = string
 }
 
 variable "EtcdUrl" {
-  description = "A release archive of etcd for the architecture above, in a bucket of this region. `scripts/deploy stack` puts it there."
+  description = "The S3 URL of an etcd release archive for this architecture. The bucket must be in this region. `scripts/deploy stack` uploads the archive."
   type        = string
 }
 
 variable "EtcdSha256" {
-  description = "From the SHA256SUMS file of the release."
+  description = "The SHA-256 checksum of the etcd archive, from the SHA256SUMS file of the release."
   type        = string
 }
 
 variable "Tls" {
-  description = "yes: the cluster makes its own certificate authority, in a secret of this stack, and all sides need a certificate. no: whoever is in the client security group reads and writes everything. Never change it while the cluster lives."
+  description = "With yes, the cluster creates its own certificate authority in a secret of this stack, and members and clients need a certificate. With no, every machine in the client security group can read and write all data. Never change it after the cluster is created."
   type        = string
   default     = null
 }
 
 variable "TlsKmsKeyArn" {
-  description = "The KMS key for the secrets. Empty: the account's default key for Secrets Manager."
+  description = "The KMS key that encrypts the TLS secrets. If empty, the account's default key for Secrets Manager is used."
   type        = string
   default     = null
 }
 
 variable "AdminAccess" {
-  description = "How operators get onto a node. With session-manager nothing listens."
+  description = "How operators log in to an instance. session-manager requires no open inbound port."
   type        = string
   default     = null
 }
 
 variable "KeyName" {
-  description = "For ssh: the name of the EC2 key pair."
+  description = "The name of the EC2 key pair. Required if AdminAccess is ssh."
   type        = string
   default     = null
 }
 
 variable "SshSecurityGroupId" {
-  description = "For ssh: the security group of the machines that it may come from."
+  description = "The security group of the machines that may connect with SSH. Required if AdminAccess is ssh."
   type        = string
   default     = null
 }
 
 variable "LoadBalancer" {
-  description = "An internal network load balancer, for clients that cannot follow changing endpoints. Clients that can should have the endpoints themselves (`scripts/endpoints`)."
+  description = "Whether to create an internal Network Load Balancer, for clients that cannot update their list of endpoints. Other clients should connect to the members directly (see `scripts/endpoints`)."
   type        = string
   default     = null
 }
 
 variable "HostedZoneId" {
-  description = "The private hosted zone for a name of the load balancer."
+  description = "The private Route 53 hosted zone for DnsName."
   type        = string
   default     = null
 }
 
 variable "DnsName" {
-  description = "That name, in the zone: etcd.example.internal."
+  description = "An optional DNS name for the load balancer, such as etcd.example.internal. It must be in the hosted zone."
   type        = string
   default     = null
 }
 
 variable "Alarms" {
-  description = "Six alarms, and six metrics that each node sends every minute."
+  description = "Whether to create up to six CloudWatch alarms. Each node then sends up to six metrics every minute."
   type        = string
   default     = null
 }
