@@ -103,7 +103,7 @@ Parameters:
     MinValue: 4
     MaxValue: 1024
     Description: >-
-      The size of the volume for /var/lib/etcd, in GiB. It should be four times DatabaseQuota, because it also holds
+      The size of the volume for /var/lib/etcd, in GiB. It should be at least four times DatabaseQuota, because it also holds
       etcd's write-ahead log and old data that was set aside.
   DatabaseQuota:
     Type: Number
@@ -119,7 +119,7 @@ Parameters:
     MinValue: 3000
     MaxValue: 16000
     Description: >-
-      The I/O operations per second (IOPS) of the gp3 data volume. Its price includes 3000. A higher value requires 1
+      The I/O operations per second (IOPS) of the gp3 data volume. 3000 cost nothing extra. A higher value requires 1
       GiB of volume size per 500 IOPS.
   VolumeKmsKeyArn:
     Type: String
@@ -134,7 +134,7 @@ Parameters:
     Default: delete
     AllowedValues: [delete, keep]
     Description: >-
-      With delete, a data volume is deleted with its instance; the other members have copies of the data. With keep, the
+      If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the
       volumes remain and cost money until you delete them, even after the stack is deleted.
   Snapshots:
     Type: String
@@ -172,8 +172,8 @@ Parameters:
     Default: 'yes'
     AllowedValues: ['no', 'yes']
     Description: >-
-      With yes, the cluster creates its own certificate authority in a secret of this stack, and members and clients
-      need a certificate. With no, every machine in the client security group can read and write all data. Never change
+      If `yes`, the cluster creates its own certificate authority in a secret of this stack, and members and clients
+      need a certificate. If `no`, every machine in the client security group can read and write all data. Never change
       it after the cluster is created.
   TlsKmsKeyArn:
     Type: String

@@ -40,7 +40,7 @@ variable "InstanceType" {
 }
 
 variable "DataVolumeSize" {
-  description = "The size of the volume for /var/lib/etcd, in GiB. It should be four times DatabaseQuota, because it also holds etcd's write-ahead log and old data that was set aside."
+  description = "The size of the volume for /var/lib/etcd, in GiB. It should be at least four times DatabaseQuota, because it also holds etcd's write-ahead log and old data that was set aside."
   type        = number
   default     = null
 }
@@ -52,7 +52,7 @@ variable "DatabaseQuota" {
 }
 
 variable "DataVolumeIops" {
-  description = "The I/O operations per second (IOPS) of the gp3 data volume. Its price includes 3000. A higher value requires 1 GiB of volume size per 500 IOPS."
+  description = "The I/O operations per second (IOPS) of the gp3 data volume. 3000 cost nothing extra. A higher value requires 1 GiB of volume size per 500 IOPS."
   type        = number
   default     = null
 }
@@ -64,7 +64,7 @@ variable "VolumeKmsKeyArn" {
 }
 
 variable "DataVolumesOnTermination" {
-  description = "With delete, a data volume is deleted with its instance; the other members have copies of the data. With keep, the volumes remain and cost money until you delete them, even after the stack is deleted."
+  description = "If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the volumes remain and cost money until you delete them, even after the stack is deleted."
   type        = string
   default     = null
 }
@@ -96,7 +96,7 @@ variable "EtcdSha256" {
 }
 
 variable "Tls" {
-  description = "With yes, the cluster creates its own certificate authority in a secret of this stack, and members and clients need a certificate. With no, every machine in the client security group can read and write all data. Never change it after the cluster is created."
+  description = "If `yes`, the cluster creates its own certificate authority in a secret of this stack, and members and clients need a certificate. If `no`, every machine in the client security group can read and write all data. Never change it after the cluster is created."
   type        = string
   default     = null
 }

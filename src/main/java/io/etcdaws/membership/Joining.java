@@ -125,7 +125,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
                 .filter(member -> !member.started())
                 .findFirst()
                 .map(member -> Wait.forOthers(
-                        member + " to start, or its instance to be terminated",
+                        "etcd to start on " + member + ", or for that instance to be terminated",
                         reason("another node is joining, and only one can join at a time")));
     }
 

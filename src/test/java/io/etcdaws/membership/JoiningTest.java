@@ -100,7 +100,7 @@ class JoiningTest {
             # That etcd may run as another member, and would not become the added one.
             c | a leader; b voter; c silent                                | wait until safe | another etcd already runs here
             # The list is compared at each first start, so joins go one at a time.
-            e | a leader; b voter; c voter; d voter unnamed; e not-serving | wait for others | to start, or its instance to be terminated
+            e | a leader; b voter; c voter; d voter unnamed; e not-serving | wait for others | or for that instance to be terminated
             # Two of three voters are healthy. A fourth voter would raise the quorum to three before it starts.
             d | a leader; b voter; c voter not-serving; d not-serving      | wait for others | needs 3 healthy voters and has 2; i-0000000c is not healthy
             # etcd 2 and 3.3 have no learners.
