@@ -11,11 +11,7 @@ final class CurlOptions {
 
     private CurlOptions() {}
 
-    /**
-     * Reads the options.
-     *
-     * @throws ConfigurationException for any other option
-     */
+    /** Any option that is not supported causes a {@link ConfigurationException}. */
     static List<GivenValue> parse(String options) {
         List<GivenValue> given = new ArrayList<>();
         Iterator<String> words = split(options).iterator();

@@ -1,9 +1,4 @@
 package io.etcdaws.cli;
 
-/**
- * A configured value.
- *
- * @param key the path under {@code etcd-aws}
- * @param origin where it was set, for messages
- */
+/** A configured value, with its key under {@code etcd-aws}. Messages show the origin, where it was set. */
 record GivenValue(String key, String value, String origin) {}

@@ -34,11 +34,7 @@ final class MachineFiles implements LocalFiles {
     private final CredentialFiles credentials;
     private final Consumer<Credentials> renewed;
 
-    /**
-     * Creates the files for these settings.
-     *
-     * @param renewed receives the credentials whenever they are read
-     */
+    /** The consumer receives the credentials whenever they are read. */
     MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
         // With another metadata service, as in the sandbox, the hardware does not count.
         this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");

@@ -40,12 +40,7 @@ public final class Main {
     private final PrintStream errors;
     private final Runner runner;
 
-    /**
-     * Creates the program.
-     *
-     * @param results standard output
-     * @param errors standard error
-     */
+    /** Results go to standard output, and errors to standard error. */
     Main(Map<String, String> environment, PrintStream results, PrintStream errors, Runner runner) {
         this.environment = Map.copyOf(environment);
         this.results = results;

@@ -33,11 +33,7 @@ final class ProcessExit {
         Runtime.getRuntime().halt(ExitCode.TIMED_OUT.code());
     }
 
-    /**
-     * Runs an action later on a daemon thread.
-     *
-     * @return the thread; interrupt it to cancel
-     */
+    /** Runs an action later on a daemon thread. Interrupt the thread to cancel the action. */
     static Thread after(Duration time, Runnable action) {
         Thread thread = new Thread(
                 () -> {

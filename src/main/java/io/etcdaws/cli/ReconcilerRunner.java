@@ -48,11 +48,7 @@ record ReconcilerRunner(Map<String, String> environment, PrintStream results) im
         return outcome.exitCode();
     }
 
-    /**
-     * Waits for the end of the run.
-     *
-     * @param untilSignal whether a signal is the normal end
-     */
+    /** Waits for the end of the run. With {@code untilSignal}, a signal is the normal end. */
     private static <C> RunResult run(
             ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
         system.getWhenTerminated()

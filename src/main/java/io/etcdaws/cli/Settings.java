@@ -25,7 +25,6 @@ import org.slf4j.event.Level;
  * All settings, checked. {@code application.conf} explains them.
  *
  * @param watchInterval the pause between two reads of the notices in the instance metadata
- * @param snapshots where snapshots are kept
  * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings
  */
@@ -44,11 +43,7 @@ public record Settings(
         Config libraries,
         List<String> warnings) {
 
-    /**
-     * The data directory of etcd.
-     *
-     * @param configured whether the operator set it
-     */
+    /** etcd's data directory, and whether the operator has set it. */
     public record DataDirectoryPart(Path path, boolean configured, Optional<Path> log) {
         EtcdData data() {
             return new EtcdData(path, configured, log);
@@ -59,7 +54,6 @@ public record Settings(
      * Where snapshots are kept.
      *
      * @param location {@code s3://bucket/prefix} or {@code file:///directory}; empty if none are saved
-     * @param interval how often one is saved
      * @param endpoint of an S3-compatible store; empty for AWS
      */
     public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
@@ -94,11 +88,7 @@ public record Settings(
         }
     }
 
-    /**
-     * Loads the settings.
-     *
-     * @throws ConfigurationException if anything is invalid
-     */
+    /** Any invalid setting causes a {@link ConfigurationException}. */
     static Settings load(Invocation invocation, Map<String, String> environment) {
         return new SettingsLoader(new SettingsSources().read(invocation, environment)).load(invocation);
     }

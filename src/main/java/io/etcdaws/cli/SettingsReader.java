@@ -17,12 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and checks single values.
- *
- * @param given the values that were set
- * @param merged the same with defaults
- */
+/** Reads and checks single values. {@code given} has those that were set; {@code merged} adds the defaults. */
 record SettingsReader(Config given, Config merged) {
     private static final int HIGHEST_PORT = 65535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+\\]|[^:\\[\\]\\s]+):(\\d{1,5})");

@@ -44,11 +44,7 @@ final class SettingsSources {
         return keys;
     }
 
-    /**
-     * Merges all sources.
-     *
-     * @throws ConfigurationException for an unreadable file or an unknown key
-     */
+    /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
     SettingsReader read(Invocation invocation, Map<String, String> environment) {
         List<GivenValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = invocation.value(Option.TIMEOUT, Duration.class);

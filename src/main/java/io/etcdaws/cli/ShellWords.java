@@ -15,11 +15,7 @@ final class ShellWords {
         this.text = text;
     }
 
-    /**
-     * Splits a text.
-     *
-     * @throws IllegalArgumentException for an open quote or a final backslash
-     */
+    /** An open quote or a final backslash causes an {@link IllegalArgumentException}. */
     static List<String> split(String text) {
         return new ShellWords(text).split();
     }

@@ -30,11 +30,7 @@ final class SnapshotStores {
         }
     }
 
-    /**
-     * Opens a store. The classes for S3 are only loaded if it is in a bucket.
-     *
-     * @param seen on this node
-     */
+    /** The classes for S3 are only loaded if the store is in a bucket. */
     static SnapshotStore open(URI location, Settings settings, Observation seen, ActorSystem<?> system) {
         return location.getScheme().equals("file")
                 ? new DirectoryStore(Path.of(location.getPath()))

@@ -13,12 +13,7 @@ public final class SystemMonotonicClock implements MonotonicClock {
     private final LongSupplier nanos;
     private final long startNanos;
 
-    /**
-     * Creates a clock.
-     *
-     * @param machine gives the start time
-     * @param nanos such as {@link System#nanoTime()}
-     */
+    /** Starts at the machine's time, and advances with a source such as {@link System#nanoTime()}. */
     public SystemMonotonicClock(InstantSource machine, LongSupplier nanos) {
         this.machine = machine;
         this.start = machine.instant();

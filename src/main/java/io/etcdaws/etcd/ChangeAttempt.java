@@ -63,11 +63,7 @@ abstract class ChangeAttempt {
 
     abstract CompletionStage<ChangeOutcome> begin();
 
-    /**
-     * Cancels the attempt if possible.
-     *
-     * @return whether the change was not sent and never will be
-     */
+    /** Cancels the attempt if possible. Returns whether the change was not sent and never will be. */
     final boolean abandon() {
         return phase.compareAndSet(Phase.PREPARING, Phase.ABANDONED) || phase.get() == Phase.ABANDONED;
     }

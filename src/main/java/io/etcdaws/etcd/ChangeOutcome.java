@@ -24,11 +24,7 @@ public sealed interface ChangeOutcome {
         return false;
     }
 
-    /**
-     * The change is in effect, made by this call or by somebody else.
-     *
-     * @param after the member list with the change
-     */
+    /** The change is in effect, made by this call or by somebody else. The member list includes it. */
     record Changed(List<Member> after, String detail) implements ChangeOutcome {
         public Changed {
             after = List.copyOf(after);
@@ -40,11 +36,7 @@ public sealed interface ChangeOutcome {
         }
     }
 
-    /**
-     * The change was not made, and will not happen by itself.
-     *
-     * @param detail who refused it and why
-     */
+    /** The change was not made, and will not happen by itself. The detail says who refused it and why. */
     record Refused(String detail, boolean permanent) implements ChangeOutcome {
         @Override
         public Kind kind() {
@@ -52,11 +44,7 @@ public sealed interface ChangeOutcome {
         }
     }
 
-    /**
-     * Another node is changing the membership, so nothing was tried.
-     *
-     * @param holder the node that holds the lock; the lock expires if that node crashed
-     */
+    /** Another node holds the lock, so nothing was tried. The lock expires if that node has crashed. */
     record Locked(String holder) implements ChangeOutcome {
         @Override
         public Kind kind() {
@@ -69,11 +57,7 @@ public sealed interface ChangeOutcome {
         }
     }
 
-    /**
-     * The members are no longer the ones that the change was decided on, so nothing was changed.
-     *
-     * @param now the current member list
-     */
+    /** The members are no longer the ones that the change was decided on, so nothing was changed. */
     record Overtaken(List<Member> now) implements ChangeOutcome {
         public Overtaken {
             now = List.copyOf(now);
@@ -90,11 +74,7 @@ public sealed interface ChangeOutcome {
         }
     }
 
-    /**
-     * It is unknown whether the change was made, or still will be.
-     *
-     * @param detail what happened
-     */
+    /** It is unknown whether the change was made, or still will be. */
     record Uncertain(String detail) implements ChangeOutcome {
         @Override
         public Kind kind() {

@@ -72,11 +72,7 @@ public record Credentials(
         }
     }
 
-    /**
-     * Creates a TLS engine for one connection.
-     *
-     * @throws IllegalStateException if no port uses TLS
-     */
+    /** Creates a TLS engine for one connection. Fails if no port uses TLS. */
     SSLEngine engineFor(String host, int port) {
         SSLEngine engine = tls.orElseThrow(() -> new IllegalStateException("no TLS context was made for plain HTTP"))
                 .createSSLEngine(host, port);

@@ -22,11 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Takes the steps of a {@link io.etcdaws.membership.Defragmentation}.
- *
- * @param endpoints where the etcd at an address is asked
- */
+/** Takes the steps of a {@link io.etcdaws.membership.Defragmentation}. */
 public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> endpoints) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

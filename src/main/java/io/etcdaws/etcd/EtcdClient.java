@@ -60,8 +60,6 @@ public interface EtcdClient {
      * <p>ARCHITECTURE.md has a table of the results. If the client port is unreachable and the peer port reports a
      * version, the member may be serving behind a firewall. The result is then Rejected, never HoldsData. An etcd
      * without a decided version has never had quorum, so Forming needs no client port.
-     *
-     * @param deadline how long the answer may take
      */
     CompletionStage<PeerState> probe(Endpoint peer, Duration deadline);
 
@@ -73,26 +71,13 @@ public interface EtcdClient {
         return probe(peer, deadline);
     }
 
-    /**
-     * Reads the member list.
-     *
-     * @param quorumRead whether a quorum must confirm the list, if etcd supports that (3.5 and later, v3)
-     */
+    /** Reads the member list. A quorum read requires the v3 API of etcd 3.5 or later; others ignore the flag. */
     CompletionStage<MemberList> members(Endpoint via, boolean quorumRead);
 
-    /**
-     * Changes the membership.
-     *
-     * @param via another member than the one to be removed
-     * @return the member list afterwards
-     */
+    /** Returns the member list after the change. A removal must be sent to another member than the removed one. */
     CompletionStage<List<Member>> change(Endpoint via, MembershipChange change);
 
-    /**
-     * Transfers the leadership.
-     *
-     * @param leader the present leader, the only one that can do it
-     */
+    /** Only the present leader can transfer the leadership. */
     CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target);
 
     /** How many bytes a member has received from another one since its start. */

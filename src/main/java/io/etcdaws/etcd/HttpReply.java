@@ -5,13 +5,7 @@ import io.etcdaws.membership.ClusterId;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * A complete HTTP response.
- *
- * @param from method and URL of the request, for messages
- * @param clusterId the header {@code X-Etcd-Cluster-Id}
- * @param date the header {@code Date}
- */
+/** A complete response with two of its headers. {@code from} is the method and URL of the request, for messages. */
 record HttpReply(String from, int status, Optional<String> clusterId, Optional<String> date, String body) {
     private static final int EXCERPT_CHARACTERS = 200;
 

@@ -18,11 +18,7 @@ import java.util.concurrent.CompletionStage;
 
 /** One of etcd's two APIs on one member. See {@link EtcdClient} for the calls. */
 interface MembersApi extends MembershipChange.Visitor<CompletionStage<List<Member>>> {
-    /**
-     * The API and version of a member.
-     *
-     * @param prefix the path prefix of the v3 gateway; empty in v2
-     */
+    /** The API and version of a member, and the path prefix of its v3 gateway. The prefix is empty in v2. */
     record Dialect(PeerState.Api api, String prefix, VersionReply version) {
         /** Whether a quorum can confirm a member list. */
         boolean readsThroughQuorum() {
@@ -30,13 +26,7 @@ interface MembersApi extends MembershipChange.Visitor<CompletionStage<List<Membe
         }
     }
 
-    /**
-     * What a member reports about itself.
-     *
-     * @param term its raft term, or 0 if unknown
-     * @param index its applied raft index, or 0 if unknown
-     * @param revision that of its key space, or 0 if unknown
-     */
+    /** What a member reports about itself. Raft term, applied raft index and revision are 0 if unknown. */
     record Status(
             ClusterId cluster,
             MemberId self,

@@ -37,12 +37,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         }
     }
 
-    /**
-     * Transfers the leadership. The v2 API cannot do this.
-     *
-     * @param to the next leader
-     * @param leader the present leader
-     */
+    /** Transfers the leadership. The v2 API cannot do this. */
     public record TransferLeadership(Member to, ClusterView basis, Endpoint leader, ActorRef<ChangeOutcome> replyTo)
             implements Command {}
 

@@ -17,11 +17,7 @@ public record Address(String host) implements Comparable<Address> {
     private static final Pattern DNS_NAME =
             Pattern.compile("[a-z0-9_]([a-z0-9_-]{0,62})(\\.[a-z0-9_]([a-z0-9_-]{0,62}))*");
 
-    /**
-     * Reads an address literal or a DNS name.
-     *
-     * @throws IllegalArgumentException if the text is neither
-     */
+    /** Reads an address literal or a DNS name. Other text causes an {@link IllegalArgumentException}. */
     public static Address parse(String text) {
         String bare = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
         if (bare.indexOf(':') >= 0 || FOUR_NUMBERS.matcher(bare).matches()) {

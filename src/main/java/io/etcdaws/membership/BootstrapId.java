@@ -18,12 +18,7 @@ import java.util.Optional;
 final class BootstrapId {
     private BootstrapId() {}
 
-    /**
-     * The id of the cluster that members with these peer URLs form.
-     *
-     * @param members the peer URLs of each member
-     * @param token {@code --initial-cluster-token}
-     */
+    /** The id of the cluster that members with these peer URLs form with this {@code --initial-cluster-token}. */
     static ClusterId of(Collection<List<PeerUrl>> members, String token) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * members.size());
         members.stream().map(urls -> memberId(urls, token)).sorted().forEach(id -> bytes.putLong(id.value()));

@@ -1,11 +1,6 @@
 package io.etcdaws.membership;
 
-/**
- * Something that needs an operator's attention. etcd-aws only reports it.
- *
- * @param message what is wrong
- * @param fix how to fix it
- */
+/** Something that needs an operator's attention, and how to fix it. etcd-aws only reports it. */
 public record Condition(Kind kind, String message, String fix) {
     @Override
     public String toString() {

@@ -33,11 +33,7 @@ public record Continuity(
         boolean tagRefused,
         boolean lifecycleHandled,
         boolean transferred) {
-    /**
-     * A change that is another node's turn to make.
-     *
-     * @param since when it was first due
-     */
+    /** A change that is another node's turn to make, and when it was first due. */
     public record Overdue(MembershipChange change, Instant since) {}
 
     public Continuity {

@@ -124,11 +124,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Change the membership, then observe again.
-     *
-     * @param basis the cluster that the decision is based on; if it has changed, the change must not be made
-     */
+    /** Change the membership, unless the cluster has changed since {@code basis}. Then observe again. */
     record ChangeMembership(MembershipChange change, ClusterView basis, Reason reason) implements Decision {
         @Override
         public String summary() {
@@ -141,11 +137,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Nothing needs to change.
-     *
-     * @param content what the peers file should contain for the next start of etcd
-     */
+    /** Nothing needs to change. The peers file should have this content for the next start of etcd. */
     record Converged(InitialCluster content, Reason reason) implements Decision {
         @Override
         public String summary() {
@@ -163,12 +155,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Transfer the leadership from this node's member to another voter.
-     *
-     * @param to the next leader
-     * @param basis the cluster that the decision is based on
-     */
+    /** Transfer the leadership from this node's member to another voter. */
     record TransferLeadership(Member to, ClusterView basis, Reason reason) implements Decision {
         @Override
         public String summary() {
@@ -210,12 +197,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Extend the lifecycle action that holds this instance.
-     *
-     * @param waitingFor what must happen first
-     * @param fix what an operator can do
-     */
+    /** Extend the lifecycle action that holds this instance. */
     record HoldLifecycle(Transition transition, String waitingFor, String fix, Reason reason) implements Decision {
         @Override
         public String summary() {
@@ -236,11 +218,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * The membership must change, and it is another node's turn to do it.
-     *
-     * @param to the member on that node
-     */
+    /** The membership must change, and it is the turn of the node of member {@code to}. */
     record WaitForOtherNode(MembershipChange change, Member to, Reason reason) implements Decision {
         @Override
         public String summary() {
@@ -258,13 +236,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Nothing can be done yet; observe again.
-     *
-     * @param waitingFor what must happen first
-     * @param until what ends the wait
-     * @param fix what an operator can do; empty if nothing
-     */
+    /** Nothing can be done until {@code waitingFor} has happened; observe again. */
     record Wait(String waitingFor, Until until, String fix, Reason reason) implements Decision {
         static Wait untilSafe(String waitingFor, String fix, Reason reason) {
             return new Wait(waitingFor, Until.SAFE, fix, reason);
@@ -294,11 +266,7 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * To continue would risk data or quorum, and waiting does not help.
-     *
-     * @param fix what an operator can do
-     */
+    /** To continue would risk data or quorum, and waiting does not help. */
     record Refuse(String fix, Reason reason) implements Decision {
         @Override
         public String summary() {

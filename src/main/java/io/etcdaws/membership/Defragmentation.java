@@ -61,11 +61,7 @@ public final class Defragmentation {
                 && SeenCluster.withQuorum(seen).flatMap(ClusterView::leader).equals(own);
     }
 
-    /**
-     * The next step of periodic mode.
-     *
-     * @param quota of each member's database, if known
-     */
+    /** The next step of periodic mode, with the quota of each member's database if that is known. */
     public static MaintenanceStep next(Observation seen, OptionalLong quota) {
         Optional<ClusterView> full = SeenCluster.withQuorum(seen).filter(ClusterView::noSpace);
         boolean allHaveSpace = quota.isPresent()

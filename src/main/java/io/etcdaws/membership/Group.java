@@ -7,13 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * An auto scaling group.
- *
- * @param desiredCapacity how many instances it should have
- * @param instances all instances, sorted by id
- * @param clusterTag the group's tag, if it has one
- */
+/** An auto scaling group with all its instances, sorted by id. */
 public record Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
     public Group {
         instances =

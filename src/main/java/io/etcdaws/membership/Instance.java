@@ -8,10 +8,8 @@ import java.util.Set;
  * An EC2 instance.
  *
  * @param lifecycle its lifecycle state; empty if it is not in the group
- * @param state its state in EC2
  * @param address the address of its etcd, on the primary network interface; empty until it has one
  * @param aliases all its other addresses and DNS names
- * @param zone its availability zone
  */
 public record Instance(
         InstanceId id,

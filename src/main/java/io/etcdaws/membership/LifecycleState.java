@@ -1,10 +1,6 @@
 package io.etcdaws.membership;
 
-/**
- * The lifecycle state of an instance in its auto scaling group.
- *
- * @param apiName as the Auto Scaling API spells it, such as {@code Terminating:Wait}
- */
+/** The lifecycle state of an instance, as the Auto Scaling API spells it, such as {@code Terminating:Wait}. */
 public record LifecycleState(String apiName) {
     public enum Standing {
         /** The instance is or will be a member. */

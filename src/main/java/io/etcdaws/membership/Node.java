@@ -1,10 +1,4 @@
 package io.etcdaws.membership;
 
-/**
- * The instance on which etcd-aws runs.
- *
- * @param address the address of its etcd
- * @param region such as {@code eu-central-1}
- * @param zone the availability zone
- */
+/** The instance on which etcd-aws runs, with the address of its etcd and its availability zone. */
 public record Node(InstanceId id, Address address, String region, String zone) {}

@@ -1,10 +1,6 @@
 package io.etcdaws.membership;
 
-/**
- * A termination notice from the instance metadata.
- *
- * @param detail what the metadata says, for people
- */
+/** A termination notice from the instance metadata. The detail is its text, for people. */
 public record Notice(Kind kind, String detail) {
     public enum Kind {
         /** The group terminates this instance. */

@@ -14,14 +14,12 @@ import java.util.stream.Stream;
  * Everything that one round has seen. Decisions use only this and the {@link Policy}.
  *
  * @param now when the last answer arrived
- * @param self this instance
  * @param groupUnchangedSince since when the group and its addresses have been unchanged, without a running etcd
  *     that may have data
  * @param groupScannedAt when the group was last read
  * @param groupScans how many times in a row it was read unchanged
  * @param peers what a probe saw at each address
  * @param sightings what EC2 says about the instance of each member
- * @param continuity what this process knows from earlier rounds
  */
 public record Observation(
         Instant now,

@@ -75,7 +75,6 @@ public sealed interface PeerState {
      * @param clusterVersion the version that all members support, such as {@code 3.5.0}; empty if unknown
      * @param term its raft term, or 0 if unknown
      * @param index its applied raft index, or 0 if unknown
-     * @param database its database file
      */
     record Serving(
             ClusterId cluster,
@@ -195,11 +194,7 @@ public sealed interface PeerState {
         }
     }
 
-    /**
-     * No answer or no connection within the timeout.
-     *
-     * @param detail what was tried
-     */
+    /** No answer or no connection within the timeout. The detail says what was tried. */
     record Silent(String detail) implements PeerState {
         /** For peers that were not probed. */
         static final Silent NOT_ASKED = new Silent("not asked");
@@ -215,11 +210,7 @@ public sealed interface PeerState {
         }
     }
 
-    /**
-     * Something answers but does not accept requests: TLS, login, an HTTP error, or a disabled API.
-     *
-     * @param detail what it answered
-     */
+    /** Something answers but does not accept requests: TLS, login, an HTTP error, or a disabled API. */
     record Rejected(String detail) implements PeerState {
         @Override
         public String summary() {

@@ -8,11 +8,7 @@ import java.net.URI;
  * @param text the URL as etcd or the configuration spells it. Never rewritten, because etcd compares the text
  */
 public record PeerUrl(String text, Address host, int port) {
-    /**
-     * Reads a peer URL.
-     *
-     * @throws IllegalArgumentException if there is no scheme, host or TCP port in it
-     */
+    /** A text without a scheme, host or TCP port causes an {@link IllegalArgumentException}. */
     public static PeerUrl parse(String text) {
         URI uri = URI.create(text);
         if (uri.getScheme() == null || uri.getHost() == null || uri.getPort() < 1 || uri.getPort() > 65535) {

@@ -33,11 +33,7 @@ final class PeriodicRules {
         this.turn = new Turn(own, view, observation, periodic);
     }
 
-    /**
-     * Applies the rules.
-     *
-     * @param file the peers file for the next start of etcd
-     */
+    /** The file is the peers file for the next start of etcd. */
     Decision decide(InitialCluster file) {
         return tagGroup()
                 .or(this::completeLaunch)

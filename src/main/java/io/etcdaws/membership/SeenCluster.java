@@ -2,11 +2,7 @@ package io.etcdaws.membership;
 
 import java.util.Optional;
 
-/**
- * The cluster that a round saw, for reports.
- *
- * @param hasQuorum whether it has quorum; otherwise the member list may be outdated
- */
+/** The cluster that a round saw, for reports. Without quorum, its member list may be outdated. */
 public record SeenCluster(ClusterView view, boolean hasQuorum) {
     /** Empty if there is no cluster, more than one, or no reliable member list. */
     public static Optional<SeenCluster> in(Observation observation) {

@@ -75,11 +75,7 @@ public interface LocalFiles {
      */
     boolean endEtcd() throws IOException;
 
-    /**
-     * Renames etcd's data.
-     *
-     * @return its new path
-     */
+    /** Renames etcd's data, and returns its new path. */
     String setAside() throws IOException;
 
     /** A configured file cannot be used. The message names it and the reason. */

@@ -23,7 +23,6 @@ import java.util.Set;
  * @param groupScans how many times in a row they were read unchanged
  * @param sightings what EC2 says about the instance of each member
  * @param clusterSeen the first cluster with data that was seen in the group
- * @param periodic what only periodic mode needs
  */
 record Memory(
         List<Listed> listed,

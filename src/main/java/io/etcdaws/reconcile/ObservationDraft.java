@@ -63,11 +63,6 @@ final class ObservationDraft {
     private boolean answered;
     private Instant lookedUpAt = Instant.MIN;
 
-    /**
-     * Starts a round.
-     *
-     * @param lookUpMaxAge how long an answer of EC2 is reused
-     */
     ObservationDraft(
             Node self, Policy policy, Function<Address, Endpoint> endpoints, Duration lookUpMaxAge, Memory memory) {
         this.self = self;

@@ -23,11 +23,7 @@ final class Pacing {
     private final Pauses refusals;
     private final Pauses failures;
 
-    /**
-     * Starts the pauses of a run.
-     *
-     * @param jitter varies the interval, so that not all nodes call AWS at once
-     */
+    /** The jitter varies the interval, so that not all nodes call AWS at once. */
     Pacing(ReconcileSettings settings, UnaryOperator<Duration> jitter, Instant now) {
         this.settings = settings;
         this.jitter = jitter;
@@ -61,11 +57,7 @@ final class Pacing {
         return jitter.apply(settling.next());
     }
 
-    /**
-     * After a round that waits.
-     *
-     * @param settled whether this node's peers file is in place
-     */
+    /** After a round that waits. */
     Duration whileWaiting(boolean settled, Instant now) {
         boolean patient =
                 settings.mode() == ReconcileSettings.Mode.PERIODIC && (settled || now.isAfter(impatientUntil));

@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
  *
  * @param confirmed the expected instances in the last answer that counts
  * @param lost instances that disappeared at once and are not confirmed to be gone
- * @param learners the progress of each learner
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
  */
@@ -34,12 +33,7 @@ record PeriodicMemory(
         Map<MemberId, Progress> learners,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince) {
-    /**
-     * The progress of a learner.
-     *
-     * @param index its highest applied log index
-     * @param since when it reached this index
-     */
+    /** A learner's highest applied log index, and when it reached that index. */
     record Progress(long index, Instant since) {}
 
     PeriodicMemory {
@@ -59,11 +53,7 @@ record PeriodicMemory(
         return gone.size() > 1 ? gone : Set.of();
     }
 
-    /**
-     * Adds an answer about the group.
-     *
-     * @param reads what EC2 says about the instances that disappeared
-     */
+    /** Adds an answer about the group, and what EC2 says about the instances that disappeared. */
     PeriodicMemory withGroup(Group group, Map<InstanceId, Sighting> reads, Policy policy) {
         Map<InstanceId, Sighting> missing = new HashMap<>();
         for (InstanceId id : lostBy(group)) {

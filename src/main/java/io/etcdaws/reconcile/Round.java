@@ -16,7 +16,6 @@ import java.util.Optional;
  * @param decision empty if the round failed earlier
  * @param conditions what needs attention
  * @param result for people
- * @param failed whether something went wrong
  * @param settled whether this node's peers file is in place
  * @param converged whether nothing needed to change
  * @param nextIn the pause before the next round

@@ -40,11 +40,7 @@ final class LiveGroup {
     private final Repeater writes;
     private Predicate<Change> mayBeUnaudited = change -> false;
 
-    /**
-     * A group of machines that are switched off.
-     *
-     * @param setUp configures each node before it is switched on
-     */
+    /** The machines are still switched off. {@code setUp} configures each node before it is switched on. */
     LiveGroup(LabGroup group, Consumer<LabNode> setUp) {
         this.group = group;
         this.setUp = setUp;

@@ -47,12 +47,7 @@ final class Recorder {
     private record Seen(
             String memberId, String clusterId, boolean healthy, long term, long index, Map<String, Entry> members) {}
 
-    /**
-     * A change of one member.
-     *
-     * @param kind what it is called in the audit log, such as {@code add}
-     * @param member the member's id
-     */
+    /** A change of the member with this id. The kind is its name in the audit log, such as {@code add}. */
     record Change(String kind, String member) {}
 
     /**
