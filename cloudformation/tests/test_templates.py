@@ -237,6 +237,10 @@ class Rendering:
     def of_type(self, kind: str) -> dict[str, dict[str, Any]]:
         return {name: resource.get("Properties", {}) for name, resource in self.resources.items() if resource["Type"] == kind}
 
+    def user_data(self) -> str:
+        (template,) = self.of_type("AWS::EC2::LaunchTemplate").values()
+        return template["LaunchTemplateData"]["UserData"]
+
     def policies(self) -> dict[str, dict[str, Any]]:
         """The policies of the role, by name."""
         (role,) = self.of_type("AWS::IAM::Role").values() or [{}]
@@ -289,13 +293,10 @@ class TemplatesTest(unittest.TestCase):
             for rendering in renderings(name):
                 seen += 1
                 with self.subTest(name, **{k: v for k, v in rendering.values.items() if k not in PSEUDO and isinstance(v, str)}):
-                    self.hold_policies(rendering)
+                    self.hold_network(rendering)
+                    self.hold_machines(rendering)
+                    self.hold_permissions(rendering)
         print(f"{seen} combinations")
-
-    def hold_policies(self, rendering: Rendering) -> None:
-        self.hold_network(rendering)
-        self.hold_machines(rendering)
-        self.hold_permissions(rendering)
 
     def ingress(self, rendering: Rendering) -> list[dict]:
         """All ingress rules, both inline and separate resources."""
@@ -345,12 +346,11 @@ class TemplatesTest(unittest.TestCase):
         for role in rendering.of_type("AWS::IAM::Role").values():
             self.assertNotIn("ManagedPolicyArns", role)
         for statement in rendering.statements():
-            actions = statement["Action"] if isinstance(statement["Action"], list) else [statement["Action"]]
-            for action in actions:
+            for action in listed(statement["Action"]):
                 self.assertNotIn("*", action)
                 if statement["Resource"] == "*":
                     self.assertIn(action, WITHOUT_RESOURCE)
-            for resource in statement["Resource"] if isinstance(statement["Resource"], list) else [statement["Resource"]]:
+            for resource in listed(statement["Resource"]):
                 self.assertRegex(resource, r"^(arn:aws:[a-z0-9]+:|\*$)")
                 self.assertNotIn("none", resource.split(":")[-1], "the object of a URL that is not in S3")
 
@@ -375,15 +375,13 @@ class TemplatesTest(unittest.TestCase):
         for rendering in renderings("etcd-peers"):
             (log,) = rendering.of_type("AWS::Logs::LogGroup").values()
             self.assertEqual(365, log["RetentionInDays"])
-            (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-            self.assertIn(f"--audit-log '{log['LogGroupName']}'", template["LaunchTemplateData"]["UserData"])
+            self.assertIn(f"--audit-log '{log['LogGroupName']}'", rendering.user_data())
 
     def test_aProxyMayChangeNothing(self) -> None:
         for rendering in renderings("etcd-proxy"):
             for statement in rendering.statements():
                 if not statement["Sid"].startswith(("TellTheStack", "OpenSessions")):
-                    actions = statement["Action"] if isinstance(statement["Action"], list) else [statement["Action"]]
-                    for action in actions:
+                    for action in listed(statement["Action"]):
                         self.assertRegex(action.split(":")[1], "^(Describe|Get|Decrypt)")
 
     def test_theRoleOfAProxyReadsTheCertificateOfClientsAndNotTheAuthority(self) -> None:
@@ -421,8 +419,7 @@ class TemplatesTest(unittest.TestCase):
         checked = set()
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
-                (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-                script = template["LaunchTemplateData"]["UserData"]
+                script = rendering.user_data()
                 self.assertLess(len(script), 4096)
                 if script in checked:
                     continue
@@ -438,16 +435,14 @@ class TemplatesTest(unittest.TestCase):
 
     def test_theCertificatesHaveTheNamesThatClientsCall(self) -> None:
         for rendering in renderings("etcd-peers"):
-            (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-            named = re.findall(r"--tls-name '([^']*)'", template["LaunchTemplateData"]["UserData"])
+            named = re.findall(r"--tls-name '([^']*)'", rendering.user_data())
             called = ["etcd-1.elb.us-east-1.amazonaws.com"] if rendering.values["LoadBalancer"] == "yes" else []
             called += [rendering.values["DnsName"]] if rendering.values["DnsName"] else []
             self.assertEqual(called if rendering.values["Tls"] == "yes" else [], named)
 
     def test_theLoadBalancerAsksEtcdItselfWhetherItHasQuorum(self) -> None:
         for rendering in renderings("etcd-peers"):
-            (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-            listens = "--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381" in template["LaunchTemplateData"]["UserData"]
+            listens = "--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381" in rendering.user_data()
             targets = list(rendering.of_type("AWS::ElasticLoadBalancingV2::TargetGroup").values())
             self.assertEqual(bool(targets), listens)
             for target in targets:
@@ -455,15 +450,14 @@ class TemplatesTest(unittest.TestCase):
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
         """test_nodes.py runs the user data of members."""
-        texts = [renderings(name)[0].of_type("AWS::EC2::LaunchTemplate")["LaunchTemplate"]["LaunchTemplateData"]["UserData"] for name in ("etcd-peers", "etcd-proxy")]
+        texts = [renderings(name)[0].user_data() for name in ("etcd-peers", "etcd-proxy")]
         first, second = (text.split("etcd-aws setup")[0] for text in texts)
         self.assertEqual(first, second)
 
     def test_everyMachineHasAClockThatItReachesAndCanBeEntered(self) -> None:
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
-                (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-                options = template["LaunchTemplateData"]["UserData"].split("etcd-aws setup")[1].split()
+                options = rendering.user_data().split("etcd-aws setup")[1].split()
                 self.assertIn("--ec2-clock", options)
                 self.assertEqual(rendering.values["AdminAccess"] == "session-manager", "--session-manager" in options)
 
@@ -486,8 +480,7 @@ class TemplatesTest(unittest.TestCase):
                 self.assertNotRegex("https://github.com/b.tar.gz", f"^{pattern}$")
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
-                (template,) = rendering.of_type("AWS::EC2::LaunchTemplate").values()
-                self.assertNotRegex(template["LaunchTemplateData"]["UserData"], "apt-get update|dnf|github")
+                self.assertNotRegex(rendering.user_data(), "apt-get update|dnf|github")
 
     def test_evenSizesAreRefused(self) -> None:
         self.assertEqual(["1", "3", "5", "7"], load("etcd-peers")["Parameters"]["ClusterSize"]["AllowedValues"])
@@ -515,12 +508,13 @@ class TemplatesTest(unittest.TestCase):
         self.assertEqual([(name, name) for name in parameters], passed)
 
 
+def listed(value: str | list[str]) -> list[str]:
+    return value if isinstance(value, list) else [value]
+
+
 def normal(policy: dict[str, Any]) -> Any:
     """A policy in a form that can be compared: actions as sorted lists."""
-    statements = []
-    for statement in policy["Statement"]:
-        actions = statement["Action"] if isinstance(statement["Action"], list) else [statement["Action"]]
-        statements.append(statement | {"Action": sorted(actions)})
+    statements = [statement | {"Action": sorted(listed(statement["Action"]))} for statement in policy["Statement"]]
     return sorted(statements, key=lambda statement: str(statement["Sid"]))
 
 
