@@ -142,6 +142,8 @@ class JoiningTest {
             c | a leader; b voter; c voter never-started; d voter                     | a b c d
             # The node crashed after it was added to a cluster of one, which has no quorum until this node starts.
             b | a voter no-quorum; b voter unnamed                                    | a b
+            # After a crash between the addition and the write, the next run must not add the node twice.
+            d | a leader; b voter; c voter; d voter unnamed                           | a b c d
             # Unstarted members get unique names. etcd rejects an empty name, and merges entries that share a name.
             d | a leader; b voter; c voter; d voter unnamed; e learner unnamed        | a b c d e
             # An unstarted member without a known instance is named by its id.

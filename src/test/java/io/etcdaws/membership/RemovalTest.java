@@ -95,6 +95,8 @@ class RemovalTest {
             silent, not-found outside 11s 2     | remove c      | unknown to EC2
             # It was detached, and its etcd does not run.
             not-serving, running outside 61s 12 | remove c      | not in the group
+            # Termination is final, so one look-up is enough. A terminated instance's address is normally silent.
+            silent, terminated outside 0s 1     | remove c      | is terminated
             """)
     void aJoiningNodeRemovesAnUnresponsiveMemberWhenEc2HasConfirmedItsLoss(
             String third, String decided, String reason) {
