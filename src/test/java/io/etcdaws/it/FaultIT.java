@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -41,7 +42,8 @@ class FaultIT extends SharedGroupTest {
         createCertificates(group.node(0));
         LiveGroup live = new LiveGroup(group, node -> {
             protect(node);
-            node.with("ETCD_AWS_LOG_LEVEL", "info");
+            // On a busy machine, TLS handshakes take longer than the default. Each round would then begin them again.
+            node.with("ETCD_AWS_LOG_LEVEL", "info").with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
         });
         live.mayBeUnaudited(change -> true); // etcd-aws may be killed before it logs a change
         return live;
@@ -104,9 +106,12 @@ class FaultIT extends SharedGroupTest {
         }
     }
 
-    /** Waits until AWS has been asked for the group this many more times. Each round begins with that call. */
+    /** Waits until AWS has been asked for the group this many more times. Each round begins with such a call. */
     private void awaitScans(int more) {
-        LongSupplier scans = () -> live().aws().requests().get("DescribeAutoScalingGroups");
+        LongSupplier scans = () -> live().aws().requests().entrySet().stream()
+                .filter(request -> request.getKey().startsWith("DescribeAutoScaling"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
         long before = scans.getAsLong();
         Awaitility.await("new rounds").until(() -> scans.getAsLong() >= before + more);
     }
