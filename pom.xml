@@ -606,6 +606,7 @@
           <summaryFile>${lab.reports}/failsafe-summary.xml</summaryFile>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlab.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
+            <lab.jar>${project.build.directory}/etcd-aws.jar</lab.jar>
             <lab.java.home>${lab.java.home}</lab.java.home>
             <lab.archive>${lab.archive}</lab.archive>
             <lab.network>${lab.network}</lab.network>
@@ -623,4 +624,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The edit loop: compiles and runs the unit tests, without the formatter, Error Prone and ProGuard. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <excludedGroups>exhaustive</excludedGroups>
+        <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
+      </properties>
+      <build>
+        <!-- In the same directory, the real build would take these classes as already checked. -->
+        <directory>${project.basedir}/target/quick</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>false</fork>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-XDignore.symbol.file</arg>
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <finalName>etcd-aws</finalName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>pack</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -37,7 +37,7 @@ final class Tools {
 
     /** The packed jar under test. */
     static Path jar() {
-        return existing(Path.of("target", "etcd-aws.jar").toAbsolutePath());
+        return existing(Path.of(required("lab.jar")));
     }
 
     /** The Java that runs the jar; by default the one that runs the tests. */
