@@ -206,7 +206,7 @@ class CertificatesTest(DirectoryTest):
         self.assertEqual("subject=O = etcd\n", self.certificate("-subject"))  # etcd treats a common name as a user name
 
     def test_itIsMadeAgainForAnotherNameAndWhenTwoThirdsOfItsLifeAreOver(self) -> None:
-        self.assertEqual("node-key.pem node.pem ca.pem client-ca.pem client.pem token token-key.pem".split(), self.renew().split())
+        self.assertEqual("node-key.pem node.pem client-ca.pem ca.pem client.pem token token-key.pem".split(), self.renew().split())
         self.assertEqual("node.pem\n", self.renew("one.internal"))  # the key stays the same
         self.assertEqual("", self.renew("one.internal", days=200))
         self.assertEqual("node.pem\n", self.renew("one.internal", days=250))
@@ -307,7 +307,7 @@ class CertificatesTest(DirectoryTest):
         for name in ("10.0.0.1", "etcd.internal.", "*.internal", "etcd,DNS:other", "-x", "a" * 64, ".".join(["a" * 60] * 5)):
             self.assertIn(f"--tls-name must be a DNS name such as etcd.example.internal, not {name}\n", run(SCRIPTS / "setup", *authority, "--tls-name", name, code=2))
         self.assertIn("--tls-name requires --tls-authority", run(SCRIPTS / "setup", "--tls-name", "etcd", code=2))
-        self.assertIn("which only members may read", run(SCRIPTS / "setup", "--role", "proxy", "--group", "etcd", *authority, code=2))
+        self.assertIn("which only members may read", run(SCRIPTS / "setup", "--role", "proxy", "--group", "etcd", *authority, "--tls-client", "/client.pem", code=2))
 
     def test_theNamesAreKept(self) -> None:
         commands = "parse --tls-authority /a --tls-name one.internal --tls-name two.internal\nput() { cat; }\nremember"
