@@ -17,6 +17,6 @@ wrong_usage() {
 # shellcheck disable=SC2120 # the option is optional
 export_tools() { # [OPTION OF scripts/lab/setup]
     local tools variable
-    tools=$(scripts/lab/setup "$@")
+    tools=$(scripts/lab/setup "$@") || return
     while IFS= read -r variable; do export "${variable?}"; done <<<"$tools"
 }
