@@ -49,10 +49,14 @@
     <asm.version>9.11.1</asm.version>
     <palantir.format.version>2.103.0</palantir.format.version>
 
-    <!-- Options of the Java that runs the unit tests. -->
-    <surefire.java.options/>
+    <!-- Options of the Java that runs the unit tests. Only the exhaustive ones run long enough to benefit from the C2 compiler. -->
+    <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
     <!-- Set to true to run only the integration tests. -->
     <surefire.skip>false</surefire.skip>
+    <!-- Unit tests with this tag run only in scripts/test with all tests, or if they are named. -->
+    <excludedGroups>exhaustive</excludedGroups>
+    <!-- The tags of the integration tests that run; empty for all. These need nothing but an etcd on the PATH. -->
+    <it.groups>capability &amp; !s3-server</it.groups>
 
     <!-- The Java that integration tests run the jar with. -->
     <lab.java.home>${java.home}</lab.java.home>
@@ -430,6 +434,10 @@
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>true</failIfNoTests>
+          <!-- The tests of the credentials chain must not find the developer's own credentials. -->
+          <excludedEnvironmentVariables>
+            AWS_ACCESS_KEY_ID,AWS_WEB_IDENTITY_TOKEN_FILE,AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,AWS_CONTAINER_CREDENTIALS_FULL_URI
+          </excludedEnvironmentVariables>
         </configuration>
       </plugin>
 
@@ -602,6 +610,7 @@
           <reuseForks>true</reuseForks>
           <!-- In this order, the only long test that runs late is EtcdCalibrationIT, which uses little CPU. -->
           <runOrder>alphabetical</runOrder>
+          <groups>${it.groups}</groups>
           <reportsDirectory>${lab.reports}</reportsDirectory>
           <summaryFile>${lab.reports}/failsafe-summary.xml</summaryFile>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlab.fork=${surefire.forkNumber}</argLine>
@@ -632,8 +641,6 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <excludedGroups>exhaustive</excludedGroups>
-        <surefire.java.options>-XX:TieredStopAtLevel=1</surefire.java.options>
       </properties>
       <build>
         <!-- In the same directory, the real build would take these classes as already checked. -->
@@ -673,6 +680,30 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- A test that is named runs, whatever its tags. -->
+    <profile>
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.groups/>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
-import io.etcdaws.it.Tools.Etcd;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,9 +15,10 @@ class DiskSpaceIT extends WholeProgramTest {
     private static final int QUOTA = 20_000_000;
 
     @Test
+    @Capability
     void aNodeThatIsLostWhileTheDatabaseIsFullIsReplacedAndEtcdAcceptsWritesAgain() {
         LiveGroup live = live(
-                        groupOf(3, Etcd.V3_6),
+                        groupOf(3),
                         node -> node.with("ETCD_QUOTA_BACKEND_BYTES", "" + QUOTA)
                                 .with("ETCD_AUTO_COMPACTION_MODE", "periodic")
                                 .with("ETCD_AUTO_COMPACTION_RETENTION", "10s"))
@@ -36,14 +36,13 @@ class DiskSpaceIT extends WholeProgramTest {
         Stream<String> steps = defragmented.lines().filter(line -> line.startsWith("defragment the database of "));
         assertEquals(3, steps.count(), defragmented);
 
-        Result doctor = live.running().get(0).run("doctor", "--upgrade-to", "3.7");
+        Result doctor = live.running().get(0).run("doctor");
         assertEquals(10, doctor.exitCode(), doctor::toString);
         assertEquals(
                 List.of(
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-launch, so it does not wait until a new node is ready",
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-terminate, so instances are terminated before their members have left",
-                        "FAIL  snapshots: there are no backups of etcd's data",
-                        "FAIL  upgrade: etcd 3.6.7 is too old for an upgrade to 3.7"),
+                        "FAIL  snapshots: there are no backups of etcd's data"),
                 doctor.stdout()
                         .lines()
                         .filter(line -> !line.startsWith("ok "))

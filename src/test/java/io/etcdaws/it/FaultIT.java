@@ -8,7 +8,6 @@ import io.etcdaws.it.FaultInjector.Lasts;
 import io.etcdaws.it.Recorder.Transition;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.Outage;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -38,44 +36,12 @@ class FaultIT extends SharedGroupTest {
 
     @Override
     LiveGroup make() {
-        LabGroup group = new LabGroup(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)), directory, Etcd.V3_5);
-        createCertificates(group.node(0));
-        LiveGroup live = new LiveGroup(group, node -> {
-            protect(node);
-            // On a busy machine, TLS handshakes take longer than the default. Each round would then begin them again.
-            node.with("ETCD_AWS_LOG_LEVEL", "info").with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
-        });
+        LabGroup group = new LabGroup(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)), directory, Etcd.CURRENT);
+        Certificates certificates = Certificates.create(directory, group);
+        LiveGroup live = new LiveGroup(
+                group, node -> certificates.protect(node.behindFirewall().with("ETCD_AWS_LOG_LEVEL", "info")));
         live.mayBeUnaudited(change -> true); // etcd-aws may be killed before it logs a change
         return live;
-    }
-
-    /** Creates a certificate authority, and one certificate for all servers and clients in this node's network. */
-    private static void createCertificates(LabNode node) {
-        Processes.run("""
-                cd %s
-                echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=serverAuth,clientAuth \
-                    subjectAltName=DNS:localhost,$(seq -s , -f IP:%s%%g 254) | xargs -n 1 >node.ext
-                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab -keyout ca.key -out ca.pem
-                # The old form of an EC key, "BEGIN EC PRIVATE KEY", which many etcd set-ups have.
-                openssl ecparam -name prime256v1 -genkey -noout -out node.key
-                openssl req -new -key node.key -subj /CN=node -out node.csr
-                openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -extfile node.ext -out node.pem
-                """.formatted(directory, node.address().replaceFirst("\\d+$", "")));
-    }
-
-    /** Configures mutual TLS for a node's etcd and etcd-aws. */
-    private static void protect(LabNode node) {
-        Path authority = directory.resolve("ca.pem");
-        Path certificate = directory.resolve("node.pem");
-        Path key = directory.resolve("node.key");
-        List<String> flags = Stream.of(
-                        "client-cert-auth",
-                        "trusted-ca-file=" + authority,
-                        "cert-file=" + certificate,
-                        "key-file=" + key)
-                .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag))
-                .toList();
-        node.withTls(flags, "--cacert " + authority + " --cert " + certificate + " --key " + key);
     }
 
     @Test

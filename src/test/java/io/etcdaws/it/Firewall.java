@@ -1,5 +1,7 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,7 @@ final class Firewall {
 
     private static void prepare() {
         remove();
+        Runtime.getRuntime().addShutdownHook(new Thread(Firewall::remove));
         for (String table : TABLES) {
             iptables(table, "-N " + CHAIN);
             iptables(table, "-I OUTPUT -j " + CHAIN);
@@ -47,7 +50,7 @@ final class Firewall {
     }
 
     /** Removes the rules of this run, or of an earlier run that was killed. */
-    static void remove() {
+    private static void remove() {
         for (String table : TABLES) {
             for (String action : List.of("-D OUTPUT -j", "-F", "-X")) {
                 Processes.shell("iptables -w -t " + table + " " + action + " " + CHAIN);
@@ -71,6 +74,7 @@ final class Firewall {
     static synchronized void cut(LabNode node, Cut cut) {
         heal(node);
         long id = groupId(node);
+        assertTrue(MARKED.contains(id), () -> node.id() + " is not behind the firewall");
         String address = node.address();
         String network = address.replaceFirst("\\d+$", "0/24");
         // Packets to the node, except from itself and from the harness.

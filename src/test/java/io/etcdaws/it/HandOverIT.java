@@ -7,13 +7,42 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are terminated while the cluster needs their data. */
 class HandOverIT extends WholeProgramTest {
+    @Test
+    @Capability
+    void aClusterFormsWithTlsAndItsTerminatingLeaderLeavesAfterTheReplacementVotes() {
+        LabGroup group = groupOf(3);
+        LiveGroup live = live(group, Certificates.create(directory, group)::protect).formed();
+        live.enableHooks();
+        LabNode old = live.leader();
+
+        live.retire(old);
+        Awaitility.await("the old node to wait for its replacement")
+                .until(() -> ProgramLogs.messages(old).anyMatch(message -> message.contains("its replacement to become a voter")));
+        assertEquals("Terminating:Wait", live.lifecycle(old));
+        LabNode fresh = live.join();
+
+        Awaitility.await("the completed hook").until(() -> live.isReleased(old));
+        live.awaitLeft(old);
+        live.terminate(old);
+        Awaitility.await("the launch hook").until(() -> live.lifecycle(fresh).equals("InService"));
+        live.verify();
+        LongSummaryStatistics voters = live.recorder().transitions().stream()
+                .mapToLong(transition -> transition.after().values().stream()
+                        .filter(member -> !member.learner())
+                        .count())
+                .summaryStatistics();
+        assertEquals(3, voters.getMin(), "the fewest voters during the replacement");
+    }
+
     /** The cluster was set up by hand, before etcd-aws was installed. */
     @ParameterizedTest
     @EnumSource
@@ -50,7 +79,7 @@ class HandOverIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, V3_6", "2, V3_5"})
+    @CsvSource({"3, CURRENT", "2, V3_5"})
     void aQuorumThatLosesPowerWhileItIsTerminatedServesAgain(int nodes, Etcd version) {
         LiveGroup live = live(groupOf(3, version)).formed();
         List<LabNode> old = live.running().subList(0, nodes);

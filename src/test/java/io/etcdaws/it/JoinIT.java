@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Joining a cluster that serves, or only following it. */
 class JoinIT extends WholeProgramTest {
     @Test
+    @Capability
     void aReplacementFollowsItsPlan() {
         LabGroup three = groupOf(3).serving();
         three.node(2).terminate();
@@ -81,6 +82,7 @@ class JoinIT extends WholeProgramTest {
     }
 
     @Test
+    @Capability
     void aClusterOfOneGrowsWithoutStopping() {
         LabGroup group = groupOf(1).serving();
         group.cloud().setDesired(3);

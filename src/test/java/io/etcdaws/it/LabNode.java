@@ -32,6 +32,7 @@ final class LabNode {
     private String scheme = "http";
     private List<String> serviceArguments = List.of();
     private List<String> namespace = List.of();
+    private List<String> asGroup = List.of();
     private List<String> etcdPrefix = List.of();
     private int runs;
     private final NodeServices machine;
@@ -115,6 +116,13 @@ final class LabNode {
                 "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", hosts.toString());
     }
 
+    /** Runs the services with their own group id, so that {@link Firewall} can match their packets. Requires root. */
+    LabNode behindFirewall() {
+        Firewall.mark(this);
+        asGroup = List.of("setpriv", "--regid", Long.toString(Firewall.groupId(this)), "--clear-groups", "--");
+        return this;
+    }
+
     /** Enables TLS for etcd with these flags, and for etcd-aws with these curl options. */
     void withTls(List<String> flags, String curlOptions) {
         scheme = "https";
@@ -184,11 +192,7 @@ final class LabNode {
         return concat(command, etcdFlags);
     }
 
-    /** The services run with their own group id, so that {@link Firewall} can match their packets. */
     private NodeServices.Setup setup() {
-        Firewall.mark(this);
-        List<String> asGroup =
-                List.of("setpriv", "--regid", Long.toString(Firewall.groupId(this)), "--clear-groups", "--");
         return new NodeServices.Setup(
                 directory,
                 variables,
@@ -206,7 +210,7 @@ final class LabNode {
     }
 
     Result etcdctl(String... arguments) {
-        List<String> etcdctl = List.of(Etcd.V3_5.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
+        List<String> etcdctl = List.of(Etcd.CURRENT.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
         List<String> command = concat(etcdctl, List.of(arguments));
         return Processes.start(directory, "etcdctl-" + System.nanoTime(), Map.of("ETCDCTL_API", "3"), command)
                 .await(Duration.ofSeconds(30));

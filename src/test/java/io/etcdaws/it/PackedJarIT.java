@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the shipped jar, from which unreachable code has been removed. */
+@Capability
 class PackedJarIT extends WholeProgramTest {
     private static final long LARGEST_BYTES = 20_000_000;
 

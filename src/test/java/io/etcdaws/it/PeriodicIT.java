@@ -37,7 +37,7 @@ class PeriodicIT extends SharedGroupTest {
     LiveGroup make() throws IOException {
         configure("");
         return new LiveGroup(
-                new LabGroup(3, directory, Etcd.V3_5),
+                new LabGroup(3, directory, Etcd.CURRENT),
                 node -> node.withArguments("--config", configuration().toString())
                         .with("ETCD_AWS_PEERS_FILE_ON_CHANGE", "cp " + node.peersFile() + " " + copyOfPeers(node)));
     }

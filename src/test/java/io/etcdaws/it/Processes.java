@@ -27,11 +27,10 @@ final class Processes {
 
     private Processes() {}
 
-    /** An interrupted run must not leave etcds or firewall rules on the addresses of the next one. */
+    /** An interrupted run must not leave etcds on the addresses of the next one. */
     private static void cleanUp() {
         SUPERVISOR.executor().shutdown();
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-        Firewall.remove();
     }
 
     /** Keeps the enabled services of a node running. */

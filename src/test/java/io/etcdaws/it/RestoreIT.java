@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
+import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.ProcessTree;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** A snapshot is restored by one command, and the old cluster never comes back beside the restored one. */
 class RestoreIT extends WholeProgramTest {
     @Test
+    @Capability
     void afterAllInstancesAreLostOneOfTwoRestoresAtTheSameTimeBringsAllBack() {
         LabGroup group = groupOf(1).serving();
         LabNode lost = group.node(0);
@@ -46,9 +48,10 @@ class RestoreIT extends WholeProgramTest {
         assertSameData(nodes);
     }
 
+    /** Debian's etcd 3.5 has no etcdutl, so etcdctl restores. */
     @Test
     void anInterruptedRestoreIsFinishedByTheNextAndWaitsForOldMembersThatAreDown() {
-        LiveGroup live = live(groupOf(3)).formed();
+        LiveGroup live = live(groupOf(3, Etcd.V3_5)).formed();
         LabNode first = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
         Awaitility.await("the tag").until(() -> !live.group().cloud().tags().isEmpty());

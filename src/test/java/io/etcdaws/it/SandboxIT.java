@@ -74,7 +74,7 @@ class SandboxIT {
         // If the tests run in the background, their processes ignore SIGINT by default.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(Tools.runJar());
-        command.addAll(List.of("sandbox", "--etcd", Etcd.V3_5.binary("etcd")));
+        command.addAll(List.of("sandbox", "--etcd", Etcd.CURRENT.binary("etcd")));
         command.addAll(List.of(arguments));
         Map<String, String> environment = Map.of("JVM_OPTIONS", "-Xmx256m -Djava.io.tmpdir=" + temporary);
         return Processes.start(directory, "sandbox-" + System.nanoTime(), environment, command);

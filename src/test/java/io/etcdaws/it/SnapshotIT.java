@@ -24,10 +24,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of a real etcd in a real S3 server. */
+@Tag("s3-server")
 class SnapshotIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
 
@@ -61,10 +63,20 @@ class SnapshotIT extends WholeProgramTest {
         return bytes;
     }
 
-    /** etcd 3.4 has no etcdutl. The deployment tests cover 3.7. */
     @Test
+    @Capability
     void savesListsAndVerifiesASnapshotWithTheSmallHeapThatTheLauncherAllows() {
-        LabNode node = usingServer(groupOf(1, Etcd.V3_4).serving().node(0), "saved");
+        saveListAndVerify(Etcd.CURRENT);
+    }
+
+    /** The deployment tests cover 3.7. */
+    @Test
+    void verifiesASnapshotOfAnEtcdWithoutEtcdutl() {
+        saveListAndVerify(Etcd.V3_4);
+    }
+
+    private void saveListAndVerify(Etcd version) {
+        LabNode node = usingServer(groupOf(1, version).serving().node(0), "saved");
         for (int key = 0; key < 25; key++) {
             assertTrue(EtcdGateway.put(node, "key " + key, random(key, MEGABYTE), Duration.ofSeconds(10)));
         }

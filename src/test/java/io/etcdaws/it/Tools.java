@@ -3,13 +3,15 @@ package io.etcdaws.it;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** Locates the tools that {@code scripts/lab/setup} installs, using the variables that it prints. */
+/** Locates the tools for the tests, using the variables that {@code scripts/lab/setup} prints. */
 final class Tools {
     static {
         // Steps that normally take seconds can take minutes while other tests run.
@@ -22,12 +24,27 @@ final class Tools {
     enum Etcd {
         V3_4,
         V3_5,
-        V3_6;
+        /** The release that new stacks get. Without the lab's tools, the one on the PATH. */
+        CURRENT;
 
         String binary(String program) {
-            String directory = required(name().replace("V3_", "ETCD_3"));
-            return existing(Path.of(directory, "bin", program)).toString();
+            String variable = this == CURRENT ? "ETCD_36" : name().replace("V3_", "ETCD_3");
+            if (this == CURRENT && System.getenv(variable) == null) {
+                return onPath(program).toString();
+            }
+            return existing(Path.of(required(variable), "bin", program)).toString();
         }
+    }
+
+    private static Path onPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .map(directory -> Path.of(directory, program).toAbsolutePath())
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("found no " + program + " on the PATH. The integration tests"
+                        + " require etcd 3.4 or newer with its tools: run apt-get install etcd-server etcd-client,"
+                        + " or dnf install etcd, or add a release from https://github.com/etcd-io/etcd/releases to"
+                        + " the PATH. mvn package does not require etcd"));
     }
 
     /** The /16 of loopback addresses of this test process, such as {@code 127.101.}. Several run side by side. */
@@ -64,12 +81,12 @@ final class Tools {
     /** Reads a system property or a variable. A test without its tools fails; it is never skipped. */
     static String required(String name) {
         String value = System.getProperty(name, System.getenv().getOrDefault(name, ""));
-        assertFalse(value.isEmpty(), name + " is not set: run the tests through scripts/test");
+        assertFalse(value.isEmpty(), name + " is not set: run this test with scripts/test --only");
         return value;
     }
 
     private static Path existing(Path path) {
-        assertTrue(Files.exists(path), path + " is missing: run the tests through scripts/test");
+        assertTrue(Files.exists(path), path + " is missing: run this test with scripts/test --only");
         return path;
     }
 }

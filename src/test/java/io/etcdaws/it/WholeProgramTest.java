@@ -22,7 +22,7 @@ abstract class WholeProgramTest {
 
     /** A group of that many instances; the only one in its AWS. */
     LabGroup groupOf(int desired) {
-        return groupOf(desired, Etcd.V3_5);
+        return groupOf(desired, Etcd.CURRENT);
     }
 
     LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {

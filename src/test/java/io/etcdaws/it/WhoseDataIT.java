@@ -56,8 +56,8 @@ class WhoseDataIT extends WholeProgramTest {
     /** Since 3.6, a restored member reports its cluster version, which another etcd requires to join. */
     @Test
     void aRestoredClusterThatHasNoQuorumYetIsJoinedIfItReportsItsVersion() {
-        LabGroup three = groupOf(3, Etcd.V3_6);
-        restoreOnFirst(three, Etcd.V3_6.binary("etcdutl"));
+        LabGroup three = groupOf(3, Etcd.CURRENT);
+        restoreOnFirst(three, Etcd.CURRENT.binary("etcdutl"));
         LabNode joining = three.node(1).knowingItsData();
 
         assertEquals(LabGroup.existingClusterFile(joining, three.nodes()), joining.decideAndStartEtcd());
@@ -148,9 +148,9 @@ class WhoseDataIT extends WholeProgramTest {
     /** etcd creates its database before its write-ahead log. If it exits in between, it has never been a member. */
     @Test
     void filesFromAFailedFirstStartDoNotCountAsData() {
-        LabNode node = groupOf(1, Etcd.V3_6).node(0).knowingItsData();
+        LabNode node = groupOf(1, Etcd.CURRENT).node(0).knowingItsData();
         String unreachable = "default=http://localhost:2380,other=http://" + node.address() + ":1";
-        Processes.shell(Etcd.V3_6.binary("etcd") + " --initial-cluster-state=existing --data-dir="
+        Processes.shell(Etcd.CURRENT.binary("etcd") + " --initial-cluster-state=existing --data-dir="
                 + node.dataDirectory() + " --initial-cluster=" + unreachable);
         assertTrue(Files.exists(node.dataDirectory().resolve("member/snap/db")));
 

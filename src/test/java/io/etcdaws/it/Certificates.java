@@ -1,0 +1,39 @@
+package io.etcdaws.it;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A certificate authority, and one certificate for all servers and clients of a group. */
+record Certificates(Path directory) {
+    static Certificates create(Path directory, LabGroup group) {
+        Processes.run("""
+                cd %s
+                echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=serverAuth,clientAuth \
+                    subjectAltName=DNS:localhost,$(seq -s , -f IP:%s%%g 254) | xargs -n 1 >node.ext
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab -keyout ca.key -out ca.pem
+                # The old form of an EC key, "BEGIN EC PRIVATE KEY", which many etcd set-ups have.
+                openssl ecparam -name prime256v1 -genkey -noout -out node.key
+                openssl req -new -key node.key -subj /CN=node -out node.csr
+                openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -extfile node.ext -out node.pem
+                """.formatted(directory, group.node(0).address().replaceFirst("\\d+$", "")));
+        return new Certificates(directory);
+    }
+
+    /** Configures mutual TLS for a node's etcd and etcd-aws. */
+    void protect(LabNode node) {
+        Path authority = directory.resolve("ca.pem");
+        Path certificate = directory.resolve("node.pem");
+        Path key = directory.resolve("node.key");
+        List<String> flags = Stream.of(
+                        "client-cert-auth",
+                        "trusted-ca-file=" + authority,
+                        "cert-file=" + certificate,
+                        "key-file=" + key)
+                .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag))
+                .toList();
+        node.withTls(flags, "--cacert " + authority + " --cert " + certificate + " --key " + key);
+        // On a busy machine, TLS handshakes take longer than the default. Each round would then begin them again.
+        node.with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+    }
+}
