@@ -12,6 +12,8 @@ jobs:
     permissions:
       contents: read
     uses: ./.github/workflows/test.yml
+    with:
+      all: true
 
   files:
     needs: test

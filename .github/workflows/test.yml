@@ -5,6 +5,11 @@ on:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      all:
+        description: Runs the slow tests, too.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -22,4 +27,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: scripts/test
+          fetch-depth: 0 # the upgrade tests build the released commits
+      # The files belong to the runner's user, and the container runs as root.
+      - run: git config --global --add safe.directory "$PWD"
+      - run: scripts/test ${{ inputs.all && '--all' || '' }}

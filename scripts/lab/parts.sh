@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# Runs the parts of a test run, says when each starts and ends, and prints a summary with their times when the script exits.
+
+parts=$(mktemp -d)
+readonly parts
+: >"$parts/summary"
+declare -A jobs_by_name=()
+
+say() { printf '==> %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*" >&4; }
+exec 4>&1
+
+# Runs a part, and returns its exit code.
+part() { # NAME COMMAND...
+    local started=$SECONDS code=0 result=passed
+    say "$1: started"
+    "${@:2}" || code=$?
+    ((code == 0)) || result=FAILED
+    say "$1: $result"
+    printf '%-7s %5d s  %s\n' "$result" $((SECONDS - started)) "$1" >>"$parts/summary"
+    return "$code"
+}
+
+# Runs a command in the background, in a process group of its own. finish NAME waits for it, and shows its output.
+aside() { # NAME COMMAND...
+    set -m
+    "${@:2}" >"$parts/$1.log" 2>&1 </dev/null &
+    set +m
+    jobs_by_name[$1]=$!
+}
+
+finish() { # NAME
+    local code=0
+    wait "${jobs_by_name[$1]}" || code=$?
+    unset "jobs_by_name[$1]"
+    say "the output of: $1"
+    cat "$parts/$1.log"
+    return "$code"
+}
+
+# Stops the parts that still run. Fails if a part has failed.
+summarize() {
+    local code=$? name
+    for name in "${!jobs_by_name[@]}"; do
+        if kill -- "-${jobs_by_name[$name]}" 2>/dev/null; then printf '%-7s %5s    %s\n' stopped "" "$name" >>"$parts/summary"; fi
+    done
+    wait
+    if grep -q ^FAILED "$parts/summary" && ((code == 0)); then code=1; fi
+    say "summary (some parts ran side by side)"
+    cat "$parts/summary"
+    printf '%-7s %5d s  %s\n' "$( ((code == 0)) && echo passed || echo FAILED)" "$SECONDS" "in total"
+    rm -rf "$parts"
+    exit "$code"
+}
+trap summarize EXIT
+trap 'exit 143' INT TERM
