@@ -26,6 +26,8 @@ Metadata:
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms }
         Parameters: [Alarms, AlarmTopicArn]
+      - Label: { default: Only for stacks from the templates of commit eee2aa00 }
+        Parameters: [StackFormat, OperatingSystem, TlsAuthoritySource, TlsAuthority]
     ParameterLabels:
       ClusterSize: { default: Number of members }
       ClusterToken: { default: Cluster token }
@@ -54,6 +56,10 @@ Metadata:
       DnsName: { default: DNS name }
       Alarms: { default: CloudWatch alarms }
       AlarmTopicArn: { default: SNS topic for alarms }
+      StackFormat: { default: Stack format }
+      OperatingSystem: { default: Operating system }
+      TlsAuthoritySource: { default: Storage of your certificate authority }
+      TlsAuthority: { default: Your certificate authority }
 
 Parameters:
   ClusterSize:
@@ -229,6 +235,36 @@ Parameters:
     Description: The SNS topic that the alarms notify.
     ConstraintDescription: must be the ARN of a topic, or empty.
 
+  # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
+  # the end of their sections, let an update keep what such a stack has.
+  StackFormat:
+    Type: String
+    Default: ''
+    AllowedValues: ['', '1', '2']
+    Description: >-
+      1 for a stack that was created from the templates of commit eee2aa00; otherwise 2 or empty. `scripts/deploy stack`
+      sets it. Never switch between 1 and another value: that replaces the security groups.
+  OperatingSystem:
+    Type: String
+    Default: ''
+    AllowedValues: ['', amazon-linux-2023, debian-12]
+    Description: >-
+      Leave it as it is. `scripts/deploy stack` looks up the newest image of this system if ImageId is empty. debian-12 also
+      allows outbound HTTP, for Debian's packages.
+  TlsAuthoritySource:
+    Type: String
+    Default: ''
+    AllowedValues: ['', none, secretsmanager, ssm]
+    Description: Only with StackFormat=1. The service that stores your own certificate authority, or `none` without TLS.
+  TlsAuthority:
+    Type: String
+    Default: ''
+    AllowedPattern: '([A-Za-z0-9_+=.@-][A-Za-z0-9/_+=.@-]{0,400})?'
+    Description: >-
+      Only with StackFormat=1. The name of the secret or SecureString parameter that contains the certificate and the key of
+      your authority, both in PEM.
+    ConstraintDescription: must be the name of a secret or a parameter without a leading slash, or empty.
+
 Rules:
   SubnetsAreOfTheVpc:
     Assertions:
@@ -248,6 +284,38 @@ Rules:
         AssertDescription: DnsName requires LoadBalancer=yes, because the name points to the load balancer.
       - Assert: !Not [!Equals [!Ref HostedZoneId, '']]
         AssertDescription: DnsName requires HostedZoneId.
+  # Format 1
+  FormatIsNamed:
+    RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref StackFormat, '']]
+        AssertDescription: >-
+          OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+  AuthoritySourceNeedsFormat1:
+    RuleCondition: !Not [!Equals [!Ref TlsAuthoritySource, '']]
+    Assertions:
+      - Assert: !Equals [!Ref StackFormat, '1']
+        AssertDescription: >-
+          TlsAuthoritySource requires StackFormat=1, which is for stacks that were created from the templates of commit
+          eee2aa00. See docs/upgrades.md.
+  Format1NeedsAuthoritySource:
+    RuleCondition: !Equals [!Ref StackFormat, '1']
+    Assertions:
+      - Assert: !Not [!Equals [!Ref TlsAuthoritySource, '']]
+        AssertDescription: StackFormat=1 requires TlsAuthoritySource. Keep the value that the stack has.
+  TlsNeedsAnAuthority:
+    RuleCondition: !Contains [[secretsmanager, ssm], !Ref TlsAuthoritySource]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref TlsAuthority, '']]
+        AssertDescription: TlsAuthoritySource requires TlsAuthority, the name of the secret or parameter.
+      - Assert: !Equals [!Ref Tls, 'yes']
+        AssertDescription: TlsAuthoritySource says that the members use TLS, so Tls must be yes. A cluster cannot switch.
+  TlsStaysOff:
+    RuleCondition: !Equals [!Ref TlsAuthoritySource, none]
+    Assertions:
+      - Assert: !Equals [!Ref Tls, 'no']
+        AssertDescription: TlsAuthoritySource=none requires Tls=no. A node with TLS cannot join members without it.
 
 Mappings:
   ByArchitecture:
@@ -265,6 +333,7 @@ Conditions:
   HasVolumeKey: !Not [!Equals [!Ref VolumeKmsKeyArn, '']]
   DeletesVolumes: !Equals [!Ref DataVolumesOnTermination, delete]
   HasTls: !Equals [!Ref Tls, 'yes']
+  HasSecrets: !And [!Condition HasTls, !Not [!Condition HasOwnAuthority]]
   HasTlsKey: !And [!Condition HasTls, !Not [!Equals [!Ref TlsKmsKeyArn, '']]]
   HasSessionManager: !Equals [!Ref AdminAccess, session-manager]
   HasSsh: !And [!Equals [!Ref AdminAccess, ssh], !Not [!Equals [!Ref SshSecurityGroupId, '']]]
@@ -277,13 +346,19 @@ Conditions:
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
   HasBackupAlarm: !And [!Condition HasSnapshots, !Condition HasAlarms]
   HasAlarmTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
+  # Format 1
+  IsFormat1: !Equals [!Ref StackFormat, '1']
+  IsDebian: !Equals [!Ref OperatingSystem, debian-12]
+  TlsFromSecretsManager: !Equals [!Ref TlsAuthoritySource, secretsmanager]
+  TlsFromSsm: !Equals [!Ref TlsAuthoritySource, ssm]
+  HasOwnAuthority: !Or [!Condition TlsFromSecretsManager, !Condition TlsFromSsm]
 
 Resources:
   # --- Network -------------------------------------------------------------------------------------------------------
   ClientSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'Clients of the etcd cluster ${AWS::StackName}'
+      GroupDescription: !If [IsFormat1, !Sub 'May use the etcd of ${AWS::StackName}', !Sub 'Clients of the etcd cluster ${AWS::StackName}']
       VpcId: !Ref VpcId
       SecurityGroupEgress:
         # Without a rule, EC2 would add one that allows all outbound traffic.
@@ -294,10 +369,14 @@ Resources:
   PeerSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'Members of the etcd cluster ${AWS::StackName}'
+      GroupDescription: !If [IsFormat1, !Sub 'The members of the etcd of ${AWS::StackName}', !Sub 'Members of the etcd cluster ${AWS::StackName}']
       VpcId: !Ref VpcId
       SecurityGroupEgress:
         - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: HTTPS to AWS }
+        - !If
+          - IsDebian
+          - { IpProtocol: tcp, FromPort: 80, ToPort: 80, CidrIp: 0.0.0.0/0, Description: Packages of Debian (signed) }
+          - !Ref AWS::NoValue
       Tags:
         - { Key: Name, Value: !Sub '${AWS::StackName}-peer' }
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
@@ -420,17 +499,32 @@ Resources:
               - Object: !Select [1, !Split ['s3://', !Ref EtcdUrl]]
           # The first node stores the certificate authority in the secret.
           - !If
-            - HasTls
+            - HasSecrets
             - Sid: UseTheAuthority
               Effect: Allow
               Action: [secretsmanager:GetSecretValue, secretsmanager:PutSecretValue]
               Resource: [!Ref AuthoritySecret, !Ref ClientSecret]
             - !Ref AWS::NoValue
           - !If
+            - TlsFromSecretsManager
+            - Sid: FetchTheAuthority
+              Effect: Allow
+              Action: secretsmanager:GetSecretValue
+              # Secrets Manager adds a dash and six characters to the name.
+              Resource: !Sub 'arn:${AWS::Partition}:secretsmanager:${AWS::Region}:${AWS::AccountId}:secret:${TlsAuthority}-??????'
+            - !Ref AWS::NoValue
+          - !If
+            - TlsFromSsm
+            - Sid: FetchTheAuthority
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub 'arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/${TlsAuthority}'
+            - !Ref AWS::NoValue
+          - !If
             - HasTlsKey
             - Sid: EncryptTheAuthority
               Effect: Allow
-              Action: [kms:Decrypt, kms:GenerateDataKey]
+              Action: !If [HasSecrets, [kms:Decrypt, kms:GenerateDataKey], kms:Decrypt]
               Resource: !Ref TlsKmsKeyArn
             - !Ref AWS::NoValue
   SnapshotPolicy:
@@ -508,7 +602,7 @@ Resources:
   # --- TLS -----------------------------------------------------------------------------------------------------------
   AuthoritySecret:
     Type: AWS::SecretsManager::Secret
-    Condition: HasTls
+    Condition: HasSecrets
     Properties:
       Description: !Sub 'Certificate authority of the etcd cluster ${AWS::StackName}. Only members may read it'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
@@ -516,7 +610,7 @@ Resources:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
   ClientSecret:
     Type: AWS::SecretsManager::Secret
-    Condition: HasTls
+    Condition: HasSecrets
     Properties:
       Description: !Sub 'Client certificate for the etcd cluster ${AWS::StackName}'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
@@ -581,7 +675,7 @@ Resources:
         MetadataOptions:
           HttpEndpoint: enabled
           HttpTokens: required
-          HttpPutResponseHopLimit: 1 # blocks containers that have their own network
+          HttpPutResponseHopLimit: !If [IsFormat1, 2, 1] # 1 blocks containers that have their own network
         Monitoring: { Enabled: false }
         NetworkInterfaces:
           - DeviceIndex: 0
@@ -663,7 +757,10 @@ Resources:
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
                   --signal '${AWS::StackName}/Group'
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
-              TlsOption: !If [HasTls, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
+              TlsOption: !If
+                - HasOwnAuthority
+                - !Sub '--tls-authority ''${TlsAuthoritySource}:${TlsAuthority}'''
+                - !If [HasSecrets, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
               # The certificates must contain the names that clients connect to.
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
@@ -734,7 +831,7 @@ Resources:
     Type: AWS::EC2::SecurityGroup
     Condition: HasLoadBalancer
     Properties:
-      GroupDescription: !Sub 'Load balancer of the etcd cluster ${AWS::StackName}'
+      GroupDescription: !If [IsFormat1, !Sub 'The load balancer of the etcd of ${AWS::StackName}', !Sub 'Load balancer of the etcd cluster ${AWS::StackName}']
       VpcId: !Ref VpcId
       SecurityGroupIngress:
         - IpProtocol: tcp
@@ -808,9 +905,10 @@ Resources:
       Port: 2379
       TargetType: instance
       # An open port does not prove quorum. /readyz requires quorum, and since etcd 3.6 it also fails on a learner.
-      HealthCheckProtocol: HTTP
-      HealthCheckPort: '2381'
-      HealthCheckPath: /readyz
+      # The old members of a stack of format 1 would all fail this check during an update.
+      HealthCheckProtocol: !If [IsFormat1, TCP, HTTP]
+      HealthCheckPort: !If [IsFormat1, !Ref 'AWS::NoValue', '2381']
+      HealthCheckPath: !If [IsFormat1, !Ref 'AWS::NoValue', /readyz]
       HealthCheckIntervalSeconds: 10
       HealthyThresholdCount: 2
       UnhealthyThresholdCount: 2
@@ -977,7 +1075,7 @@ Resources:
 
 Outputs:
   ClientSecretArn:
-    Condition: HasTls
+    Condition: HasSecrets
     Description: The secret that contains the client certificate. Use it as TlsClientSecretArn of a proxy stack.
     Value: !Ref ClientSecret
     Export: { Name: !Sub '${AWS::StackName}-ClientSecretArn' }

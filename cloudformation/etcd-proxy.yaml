@@ -19,6 +19,8 @@ Metadata:
         Parameters: [TlsClientSecretArn, TlsKmsKeyArn]
       - Label: { default: Access }
         Parameters: [AdminAccess]
+      - Label: { default: Only for stacks from the templates of commit eee2aa00 }
+        Parameters: [StackFormat, OperatingSystem, TlsAuthoritySource, TlsAuthority]
     ParameterLabels:
       PeersGroupName: { default: Auto scaling group of the members }
       ClientSecurityGroupId: { default: Client security group }
@@ -35,6 +37,10 @@ Metadata:
       TlsClientSecretArn: { default: Secret with the client certificate }
       TlsKmsKeyArn: { default: KMS key of the secret }
       AdminAccess: { default: Operator access }
+      StackFormat: { default: Stack format }
+      OperatingSystem: { default: Operating system }
+      TlsAuthoritySource: { default: Storage of your certificate authority }
+      TlsAuthority: { default: Your certificate authority }
 
 Parameters:
   PeersGroupName:
@@ -117,6 +123,36 @@ Parameters:
     AllowedValues: [session-manager, none]
     Description: How operators log in to an instance. session-manager requires no open inbound port.
 
+  # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
+  # the end of their sections, let an update keep what such a stack has.
+  StackFormat:
+    Type: String
+    Default: ''
+    AllowedValues: ['', '1', '2']
+    Description: >-
+      1 for a stack that was created from the templates of commit eee2aa00; otherwise 2 or empty. `scripts/deploy stack`
+      sets it. Never switch between 1 and another value: that replaces the security groups.
+  OperatingSystem:
+    Type: String
+    Default: ''
+    AllowedValues: ['', amazon-linux-2023, debian-12]
+    Description: >-
+      Leave it as it is. `scripts/deploy stack` looks up the newest image of this system if ImageId is empty. debian-12 also
+      allows outbound HTTP, for Debian's packages.
+  TlsAuthoritySource:
+    Type: String
+    Default: ''
+    AllowedValues: ['', none, secretsmanager, ssm]
+    Description: Only with StackFormat=1. The service that stores your own certificate authority, or `none` without TLS.
+  TlsAuthority:
+    Type: String
+    Default: ''
+    AllowedPattern: '([A-Za-z0-9_+=.@-][A-Za-z0-9/_+=.@-]{0,400})?'
+    Description: >-
+      Only with StackFormat=1. The name of the secret or SecureString parameter that contains the certificate and the key of
+      your authority, both in PEM.
+    ConstraintDescription: must be the name of a secret or a parameter without a leading slash, or empty.
+
 Rules:
   SubnetsAreOfTheVpc:
     Assertions:
@@ -127,6 +163,33 @@ Rules:
     Assertions:
       - Assert: !Not [!Equals [!Ref EtcdSha256, '']]
         AssertDescription: EtcdUrl requires EtcdSha256.
+  # Format 1
+  FormatIsNamed:
+    RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref StackFormat, '']]
+        AssertDescription: >-
+          OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+  AuthoritySourceNeedsFormat1:
+    RuleCondition: !Not [!Equals [!Ref TlsAuthoritySource, '']]
+    Assertions:
+      - Assert: !Equals [!Ref StackFormat, '1']
+        AssertDescription: >-
+          TlsAuthoritySource requires StackFormat=1, which is for stacks that were created from the templates of commit
+          eee2aa00. See docs/upgrades.md.
+  Format1NeedsAuthoritySource:
+    RuleCondition: !Equals [!Ref StackFormat, '1']
+    Assertions:
+      - Assert: !Not [!Equals [!Ref TlsAuthoritySource, '']]
+        AssertDescription: StackFormat=1 requires TlsAuthoritySource. Keep the value that the stack has.
+  TlsNeedsAnAuthority:
+    RuleCondition: !Contains [[secretsmanager, ssm], !Ref TlsAuthoritySource]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref TlsAuthority, '']]
+        AssertDescription: TlsAuthoritySource requires TlsAuthority, the name of the secret or parameter.
+      - Assert: !Equals [!Ref TlsClientSecretArn, '']
+        AssertDescription: With TlsAuthoritySource, a proxy creates its own certificate. Leave TlsClientSecretArn empty.
 
 Mappings:
   ByArchitecture:
@@ -137,17 +200,27 @@ Conditions:
   HasInstanceType: !Not [!Equals [!Ref InstanceType, '']]
   HasEtcd: !Not [!Equals [!Ref EtcdUrl, '']]
   HasTls: !Not [!Equals [!Ref TlsClientSecretArn, '']]
-  HasTlsKey: !And [!Condition HasTls, !Not [!Equals [!Ref TlsKmsKeyArn, '']]]
+  HasTlsKey: !And [!Or [!Condition HasTls, !Condition HasOwnAuthority], !Not [!Equals [!Ref TlsKmsKeyArn, '']]]
   HasSessionManager: !Equals [!Ref AdminAccess, session-manager]
+  # Format 1
+  IsFormat1: !Equals [!Ref StackFormat, '1']
+  IsDebian: !Equals [!Ref OperatingSystem, debian-12]
+  TlsFromSecretsManager: !Equals [!Ref TlsAuthoritySource, secretsmanager]
+  TlsFromSsm: !Equals [!Ref TlsAuthoritySource, ssm]
+  HasOwnAuthority: !Or [!Condition TlsFromSecretsManager, !Condition TlsFromSsm]
 
 Resources:
   SecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
-      GroupDescription: !Sub 'etcd proxies of ${AWS::StackName}'
+      GroupDescription: !If [IsFormat1, !Sub 'The machines of ${AWS::StackName}', !Sub 'etcd proxies of ${AWS::StackName}']
       VpcId: !Ref VpcId
       SecurityGroupEgress:
         - { IpProtocol: tcp, FromPort: 443, ToPort: 443, CidrIp: 0.0.0.0/0, Description: HTTPS to AWS }
+        - !If
+          - IsDebian
+          - { IpProtocol: tcp, FromPort: 80, ToPort: 80, CidrIp: 0.0.0.0/0, Description: Packages of Debian (signed) }
+          - !Ref AWS::NoValue
       Tags:
         - { Key: Name, Value: !Ref AWS::StackName }
 
@@ -214,6 +287,21 @@ Resources:
               Resource: !Ref TlsClientSecretArn
             - !Ref AWS::NoValue
           - !If
+            - TlsFromSecretsManager
+            - Sid: FetchTheAuthority
+              Effect: Allow
+              Action: secretsmanager:GetSecretValue
+              # Secrets Manager adds a dash and six characters to the name.
+              Resource: !Sub 'arn:${AWS::Partition}:secretsmanager:${AWS::Region}:${AWS::AccountId}:secret:${TlsAuthority}-??????'
+            - !Ref AWS::NoValue
+          - !If
+            - TlsFromSsm
+            - Sid: FetchTheAuthority
+              Effect: Allow
+              Action: ssm:GetParameter
+              Resource: !Sub 'arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/${TlsAuthority}'
+            - !Ref AWS::NoValue
+          - !If
             - HasTlsKey
             - Sid: DecryptTheCertificate
               Effect: Allow
@@ -261,7 +349,7 @@ Resources:
         MetadataOptions:
           HttpEndpoint: enabled
           HttpTokens: required
-          HttpPutResponseHopLimit: 1 # blocks containers that have their own network
+          HttpPutResponseHopLimit: !If [IsFormat1, 2, 1] # 1 blocks containers that have their own network
         Monitoring: { Enabled: false }
         NetworkInterfaces:
           - DeviceIndex: 0
@@ -330,7 +418,10 @@ Resources:
                   --signal '${AWS::StackName}/Group'
             - AgentOption: !If [HasSessionManager, --session-manager, '']
               EtcdOption: !If [HasEtcd, !Sub '--etcd ''${EtcdUrl}'' --etcd-sha256 ''${EtcdSha256}''', '']
-              TlsOption: !If [HasTls, !Sub '--tls-client secretsmanager:${TlsClientSecretArn}', '']
+              TlsOption: !If
+                - HasOwnAuthority
+                - !Sub '--tls-authority ''${TlsAuthoritySource}:${TlsAuthority}'''
+                - !If [HasTls, !Sub '--tls-client secretsmanager:${TlsClientSecretArn}', '']
 
   Group:
     Type: AWS::AutoScaling::AutoScalingGroup

@@ -14,6 +14,8 @@ Metadata:
         Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: Network }
         Parameters: [VpcCidr]
+      - Label: { default: Only for stacks from the templates of commit eee2aa00 }
+        Parameters: [StackFormat, OperatingSystem]
     ParameterLabels:
       ClusterSize: { default: Number of members }
       WithProxy: { default: Create a client instance }
@@ -26,6 +28,8 @@ Metadata:
       EtcdUrl: { default: etcd release }
       EtcdSha256: { default: SHA-256 of the etcd release }
       VpcCidr: { default: VPC address range }
+      StackFormat: { default: Stack format }
+      OperatingSystem: { default: Operating system }
 
 Parameters:
   ClusterSize:
@@ -95,8 +99,40 @@ Parameters:
     Description: The IPv4 address range of the VPC, a /16 CIDR block.
     ConstraintDescription: must be a /16 CIDR block.
 
+  # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
+  # the end of their sections, let an update keep what such a stack has.
+  StackFormat:
+    Type: String
+    Default: ''
+    AllowedValues: ['', '1', '2']
+    Description: >-
+      1 for a stack that was created from the templates of commit eee2aa00; otherwise 2 or empty. `scripts/deploy stack`
+      sets it. Never switch between 1 and another value: that replaces the security groups.
+  OperatingSystem:
+    Type: String
+    Default: ''
+    AllowedValues: ['', amazon-linux-2023, debian-12]
+    Description: >-
+      Leave it as it is. `scripts/deploy stack` looks up the newest image of this system if ImageId is empty. debian-12 also
+      allows outbound HTTP, for Debian's packages.
+
+Rules:
+  # Format 1
+  FormatIsNamed:
+    RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref StackFormat, '']]
+        AssertDescription: >-
+          OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+
 Conditions:
   HasProxy: !Equals [!Ref WithProxy, 'yes']
+  # Format 1, whose quickstart has no TLS
+  IsFormat1: !Equals [!Ref StackFormat, '1']
+  HasTls: !Not [!Condition IsFormat1]
+  # An update without an upload keeps the old nested templates, which may not have these parameters.
+  HasFormat: !Not [!Equals [!Ref StackFormat, '']]
 
 Resources:
   Network:
@@ -125,6 +161,10 @@ Resources:
         BundleSha256: !Ref BundleSha256
         EtcdUrl: !Ref EtcdUrl
         EtcdSha256: !Ref EtcdSha256
+        StackFormat: !If [HasFormat, !Ref StackFormat, !Ref 'AWS::NoValue']
+        OperatingSystem: !If [HasFormat, !Ref OperatingSystem, !Ref 'AWS::NoValue']
+        TlsAuthoritySource: !If [IsFormat1, none, !Ref 'AWS::NoValue']
+        Tls: !If [IsFormat1, 'no', !Ref 'AWS::NoValue']
   Proxy:
     Type: AWS::CloudFormation::Stack
     Condition: HasProxy
@@ -135,7 +175,7 @@ Resources:
       Parameters:
         PeersGroupName: !GetAtt Peers.Outputs.GroupName
         ClientSecurityGroupId: !GetAtt Peers.Outputs.ClientSecurityGroupId
-        TlsClientSecretArn: !GetAtt Peers.Outputs.ClientSecretArn
+        TlsClientSecretArn: !If [IsFormat1, '', !GetAtt Peers.Outputs.ClientSecretArn]
         VpcId: !GetAtt Network.Outputs.VpcId
         SubnetIds: !GetAtt Network.Outputs.SubnetIds
         Architecture: !Ref Architecture
@@ -144,12 +184,16 @@ Resources:
         BundleSha256: !Ref BundleSha256
         EtcdUrl: !Ref EtcdUrl
         EtcdSha256: !Ref EtcdSha256
+        StackFormat: !If [HasFormat, !Ref StackFormat, !Ref 'AWS::NoValue']
+        OperatingSystem: !If [HasFormat, !Ref OperatingSystem, !Ref 'AWS::NoValue']
+        TlsAuthoritySource: !If [IsFormat1, none, !Ref 'AWS::NoValue']
 
 Outputs:
   PeersGroupName:
     Description: The auto scaling group of the members.
     Value: !GetAtt Peers.Outputs.GroupName
   ClientSecretArn:
+    Condition: HasTls
     Description: The secret that contains the client certificate.
     Value: !GetAtt Peers.Outputs.ClientSecretArn
   ClientSecurityGroupId:

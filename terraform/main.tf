@@ -44,6 +44,10 @@ locals {
     DnsName                  = var.DnsName
     Alarms                   = var.Alarms
     AlarmTopicArn            = var.AlarmTopicArn
+    StackFormat              = var.StackFormat
+    OperatingSystem          = var.OperatingSystem
+    TlsAuthoritySource       = var.TlsAuthoritySource
+    TlsAuthority             = var.TlsAuthority
   }
 }
 

@@ -154,3 +154,27 @@ variable "AlarmTopicArn" {
   type        = string
   default     = null
 }
+
+variable "StackFormat" {
+  description = "1 for a stack that was created from the templates of commit eee2aa00; otherwise 2 or empty. `scripts/deploy stack` sets it. Never switch between 1 and another value: that replaces the security groups."
+  type        = string
+  default     = null
+}
+
+variable "OperatingSystem" {
+  description = "Leave it as it is. `scripts/deploy stack` looks up the newest image of this system if ImageId is empty. debian-12 also allows outbound HTTP, for Debian's packages."
+  type        = string
+  default     = null
+}
+
+variable "TlsAuthoritySource" {
+  description = "Only with StackFormat=1. The service that stores your own certificate authority, or `none` without TLS."
+  type        = string
+  default     = null
+}
+
+variable "TlsAuthority" {
+  description = "Only with StackFormat=1. The name of the secret or SecureString parameter that contains the certificate and the key of your authority, both in PEM."
+  type        = string
+  default     = null
+}

@@ -101,7 +101,7 @@ WITHOUT_TAGS = {
 }  # fmt: skip
 
 
-class Loader(yaml.SafeLoader):
+class Loader(yaml.CSafeLoader):
     """Reads YAML and expands CloudFormation's short forms."""
 
 
@@ -118,15 +118,15 @@ def construct(loader: Loader, suffix: str, node: yaml.Node) -> Any:
 Loader.add_multi_constructor("!", construct)
 
 
-def load(name: str) -> dict[str, Any]:
-    return yaml.load((TEMPLATES / f"{name}.yaml").read_text(), Loader)
+def load(name: str, directory: Path = TEMPLATES) -> dict[str, Any]:
+    return yaml.load((directory / f"{name}.yaml").read_text(), Loader)
 
 
 class Template:
     """A template that caches each rendered resource by the parameters that it depends on."""
 
-    def __init__(self, name: str) -> None:
-        self.content = load(name)
+    def __init__(self, name: str, directory: Path = TEMPLATES) -> None:
+        self.content = load(name, directory)
         self.dependencies = {key: sorted(self.parameters_in(part)) for key, part in self.content["Resources"].items()}
         self.rendered: dict[tuple[str, ...], dict[str, Any]] = {}
 
@@ -183,6 +183,10 @@ class Rendering:
         if function == "Fn::Equals":
             first, second = (self.render(part) for part in argument)
             return bool(first == second)
+        if function == "Fn::Contains":
+            return self.render(argument[1]) in self.render(argument[0])
+        if function == "Fn::EachMemberEquals":  # only an account knows the VPC of a subnet
+            return True
         decided = [self.decide(part) for part in argument]
         return {"Fn::Not": not decided[0], "Fn::And": all(decided), "Fn::Or": any(decided)}[function]
 
@@ -211,7 +215,7 @@ class Rendering:
         if name == "Fn::Base64":
             return self.render(argument)
         if name == "Fn::Cidr" or name == "Fn::GetAZs":
-            return [f"<{name} {number}>" for number in range(4)]
+            return [f"<{name} {self.render(argument)} {number}>" for number in range(4)]
         parts = self.render(argument)
         if name == "Fn::Select":
             return parts[1][int(parts[0])]
@@ -233,6 +237,15 @@ class Rendering:
             return ",".join(found) if isinstance(found, list) else str(found)
 
         return re.sub(r"\$\{([^!}][^}]*)\}", value, text).replace("${!", "${")
+
+    def refusals(self) -> list[str]:
+        """The messages of the template's rules that refuse these parameters."""
+        rules = [rule for rule in self.template.get("Rules", {}).values() if "RuleCondition" not in rule or self.decide(rule["RuleCondition"])]
+        return [check["AssertDescription"] for rule in rules for check in rule["Assertions"] if not self.decide(check["Assert"])]
+
+    def outputs(self) -> dict[str, dict[str, Any]]:
+        outputs = self.template["Outputs"].items()
+        return {name: self.render(output) for name, output in outputs if "Condition" not in output or self.condition(output["Condition"])}
 
     def of_type(self, kind: str) -> dict[str, dict[str, Any]]:
         return {name: resource.get("Properties", {}) for name, resource in self.resources.items() if resource["Type"] == kind}
@@ -481,6 +494,11 @@ class TemplatesTest(unittest.TestCase):
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
                 self.assertNotRegex(rendering.user_data(), "apt-get update|dnf|github")
+
+    def test_everyTemplateIsSmallEnoughToBeSentWithoutABucket(self) -> None:
+        """The Terraform module, and deploy without --upload, send the template as part of the request."""
+        for name in NAMES:
+            self.assertLessEqual((TEMPLATES / f"{name}.yaml").stat().st_size, 51_200, name)
 
     def test_evenSizesAreRefused(self) -> None:
         self.assertEqual(["1", "3", "5", "7"], load("etcd-peers")["Parameters"]["ClusterSize"]["AllowedValues"])
