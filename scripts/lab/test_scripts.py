@@ -29,6 +29,8 @@ PUBLIC = (
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
+(ETCD_VERSION,) = re.findall(r"(?m)^readonly ETCD_VERSION=(\d+\.\d+\.\d+)$", (SCRIPTS / "deploy").read_text())
+ETCD_ARCHIVE = f"etcd-v{ETCD_VERSION}-linux-amd64.tar.gz"
 
 
 class HelpTest(unittest.TestCase):
@@ -326,12 +328,21 @@ class BundleTest(DirectoryTest):
             self.assertTrue((self.directory / "etcd-aws" / needed).is_file(), needed)
 
     def test_aNewClusterGetsAnEtcdWithoutKnownFaults(self) -> None:
-        version = re.search(r"(?m)^readonly ETCD_VERSION=(\d+)\.(\d+)\.(\d+)$", (SCRIPTS / "deploy").read_text())
-        assert version
         # 3.5.16 loses promoted learners and has known CVEs. An upgrade to 3.7 requires 3.6.11 or later.
-        self.assertGreaterEqual(tuple(int(part) for part in version.groups()), (3, 6, 11))
+        self.assertGreaterEqual(tuple(int(part) for part in ETCD_VERSION.split(".")), (3, 6, 11))
         for template in (SCRIPTS.parent / "cloudformation").glob("*.yaml"):
             self.assertNotRegex(template.read_text(), r"etcd-v\d", template.name)
+
+    def test_noDocumentSaysThatNewStacksGetAnotherEtcd(self) -> None:
+        for document in (*ROOT.glob("*.md"), *ROOT.glob("*/*.md")):
+            stated = re.findall(r"(?i)(?:new (?:stack|cluster)s?|templates?)\s+(?:get|install|run)s?\s+(?:etcd\s+)?v?(\d+\.\d+\.\d+)", document.read_text())
+            self.assertLessEqual(set(stated), {ETCD_VERSION}, document.name)
+        self.assertRegex(run(SCRIPTS / "deploy", "--help"), rf"default for a new cluster: etcd\s+{re.escape(ETCD_VERSION)}\)")
+
+    def test_theBundleIsMadeFromTheNamedJar(self) -> None:
+        bundle = [SCRIPTS / "deploy", "bundle", self.directory / "a", "--java", "none", "--jar", self.directory / "other.jar"]
+        self.assertIn(f"found no jar at {self.directory}/other.jar", run(*bundle, code=1))
+        self.assertIn("leave out --jar or --packages", run(*bundle, "--packages", self.directory, code=2))
 
 
 def resolve(node: Any, conditions: Rendering) -> Any:
@@ -558,7 +569,7 @@ class StackTest(DirectoryTest):
 
     def test_nodesFindEtcdAndTheBundleInABucketOfTheirRegion(self) -> None:
         self.create_buckets()
-        checksum = self.release("etcd-v3.6.17-linux-amd64.tar.gz")
+        checksum = self.release(ETCD_ARCHIVE)
         bundle = archive(self.directory / "b.tar.gz", "etcd-aws/LICENSE", b"")
         create = ["deploy", "stack", "etcd", self.etcd_template(), "--yes"]
         self.assertIn("nodes install from your bucket: add --upload", self.script(*create, code=2))
@@ -571,7 +582,7 @@ class StackTest(DirectoryTest):
         for name in ("Bundle", "Etcd"):
             self.assertIn(told[f"{name}Url"].removeprefix("s3://here/"), self.objects("here"))
 
-        said = self.script(*create, "--parameter", "EtcdUrl=https://example.com/etcd-v3.6.17-linux-amd64.tar.gz", "--parameter", f"EtcdSha256={SUM}", code=1)
+        said = self.script(*create, "--parameter", f"EtcdUrl=https://example.com/{ETCD_ARCHIVE}", "--parameter", f"EtcdSha256={SUM}", code=1)
         self.assertIn(f"does not have the SHA-256 {SUM}; nothing was changed", said)
         self.calls.write_text("")
         self.script(*create, "--parameter", f"BundleSha256={SUM}")
@@ -619,7 +630,7 @@ class StackTest(DirectoryTest):
         values = {output["OutputKey"]: output["OutputValue"] for output in network["Outputs"]}
         values |= {"BundleUrl": "s3://bucket/a/b.tar.gz", "BundleSha256": SUM, "ImageId": IMAGE}
         self.aws("s3api", "create-bucket", "--bucket", "bucket")
-        old, new = self.release("etcd-v3.6.17-linux-amd64.tar.gz"), self.release("new.tar.gz")
+        old, new = self.release(ETCD_ARCHIVE), self.release("new.tar.gz")
         (self.answers / "describe-images").write_text("printf 'x86_64\\t/dev/xvda\\n'\nexit\n")
         template = self.put_template("etcd-peers", values)
         given = [part for key, value in values.items() for part in ("--parameter", f"{key}={value}")]
