@@ -1,0 +1,110 @@
+"""Calls the operator's scripts in every way that a release offers, without AWS."""
+
+import functools
+import io
+import os
+import shlex
+import shutil
+import subprocess
+import tarfile
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SCRIPTS = ("deploy", "destroy", "iam-policy")
+
+# Each command and option of the released scripts, and each way to an exit code. "<" gives the answer to the script's question.
+CALLS = """
+deploy
+deploy --help
+deploy -h
+deploy nonsense
+deploy bundle
+deploy bundle out.tar.gz --jar other.jar
+deploy bundle out.tar.gz --jar missing.jar
+deploy bundle out.tar.gz --packages packages --java none
+deploy bundle out.tar.gz --packages packages --java java.tar.gz --architecture amd64
+deploy bundle out.tar.gz --packages packages --java java.tar.gz --architecture arm64
+deploy stack etcd
+deploy stack etcd missing.yaml
+deploy stack etcd template.yaml --nonsense
+deploy stack etcd template.yaml --bundle java.tar.gz
+deploy stack etcd template.yaml < no
+deploy stack etcd template.yaml < yes
+deploy stack etcd template.yaml --parameter Size=2 --yes
+deploy stack etcd template.yaml --upload s3://bucket/a --bundle java.tar.gz --yes
+deploy stack etcd template.yaml --upload s3://a.bucket/a --yes
+deploy stack etcd template.yaml --newest-image amazon-linux-2023 --yes
+deploy stack etcd template.yaml --newest-image debian-12 --yes
+deploy stack etcd template.yaml --newest-image debian-13 --yes
+deploy stack unchanged template.yaml
+deploy stack busy template.yaml --yes
+destroy
+destroy --help
+destroy -h
+destroy etcd --nonsense
+destroy etcd < etcd
+destroy etcd --snapshot-taken < yes
+destroy etcd --snapshot-taken < etcd
+iam-policy
+iam-policy --help
+iam-policy -h
+iam-policy nonsense
+iam-policy member --group etcd --region cn-north-1 --account 123456789012 --partition aws-cn
+iam-policy --without mark
+iam-policy --without tag
+iam-policy --without hooks
+iam-policy once
+iam-policy proxy
+iam-policy install --group etcd
+iam-policy metrics
+iam-policy audit --group etcd
+iam-policy snapshots
+iam-policy snapshots --bucket bucket/a
+""".strip().splitlines()
+
+# Stand-ins for what the scripts call. test_scripts.py tests them with the real AWS CLI.
+STAND_INS = {
+    "bin/aws": """case "$*" in
+        *busy*StackStatus*) echo UPDATE_IN_PROGRESS ;;
+        *StackStatus*) echo CREATE_COMPLETE ;;
+        *change-set-create-complete*unchanged*) exit 255 ;;
+        *StatusReason*) echo No updates are to be performed ;;
+        *get-bucket-location*) echo None ;;
+        *describe-stack-resources*AutoScalingGroup* | *describe-tags*) echo etcd ;;
+    esac""",
+    "bin/curl": 'while [[ $1 != -o ]]; do shift; done; cp java.tar.gz "$2"',
+    "bin/sha256sum": f"""if (($#)); then exec {shutil.which("sha256sum")} "$@"; fi  # else: the download of Java, which is right
+        echo "$(sed -n 's/^ *\\[amd64\\]=//p' scripts/deploy)  -" """,
+    "scripts/package": 'cp "$1" "$2"',
+}
+EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts/install", "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm")
+
+
+@functools.cache
+def results(root: Path) -> dict[str, subprocess.CompletedProcess[str]]:
+    """Runs all calls with the scripts of a release, or with today's. Other files that they need are today's."""
+    with tempfile.TemporaryDirectory() as name:
+        directory = Path(name)
+        shutil.copytree(ROOT / "scripts", directory / "scripts", ignore=shutil.ignore_patterns("lab"))
+        for script in SCRIPTS:
+            shutil.copy(root / "scripts" / script, directory / "scripts")
+        files = dict.fromkeys(EMPTY_FILES, "")
+        files |= {"template.yaml": "Parameters:\n  Size:\n    Type: String\n"} | {path: f"#!/bin/bash\n{text}\n" for path, text in STAND_INS.items()}
+        for path, text in files.items():
+            (directory / path).parent.mkdir(exist_ok=True)
+            (directory / path).unlink(missing_ok=True)
+            (directory / path).write_text(text)
+            (directory / path).chmod(0o755)
+        with tarfile.open(directory / "java.tar.gz", "w:gz") as archive:
+            java = tarfile.TarInfo("jre/bin/java")
+            java.mode = 0o755
+            archive.addfile(java, io.BytesIO())
+        environment = {"PATH": f"{directory}/bin:{os.environ['PATH']}", "AWS_REGION": "us-east-1"}
+
+        def run(call: str) -> subprocess.CompletedProcess[str]:
+            command, _, answer = call.partition(" < ")
+            arguments = ["bash", *shlex.split(f"scripts/{command}")]
+            return subprocess.run(arguments, input=f"{answer}\n", cwd=directory, env=environment, capture_output=True, text=True)
+
+        return {call: run(call) for call in CALLS}

@@ -1,0 +1,163 @@
+AWSTemplateFormatVersion: '2010-09-09'
+Description: >-
+  Everything you need to try etcd-aws, in one stack: a network (network.yaml), a cluster (etcd-peers.yaml), and a client
+  instance (etcd-proxy.yaml). Deploy it with `scripts/deploy stack`, which uploads the nested templates.
+
+Metadata:
+  AWS::CloudFormation::Interface:
+    ParameterGroups:
+      - Label: { default: Cluster }
+        Parameters: [ClusterSize, WithProxy]
+      - Label: { default: Instances }
+        Parameters: [Architecture, ImageId, InstanceType]
+      - Label: { default: Software (verified with SHA-256) }
+        Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
+      - Label: { default: Network }
+        Parameters: [VpcCidr]
+    ParameterLabels:
+      ClusterSize: { default: Number of members }
+      WithProxy: { default: Create a client instance }
+      ImageId: { default: Image (AMI) }
+      Architecture: { default: Architecture }
+      InstanceType: { default: Instance type }
+      TemplatesUrl: { default: URL of the nested templates }
+      BundleUrl: { default: etcd-aws bundle }
+      BundleSha256: { default: SHA-256 of the bundle }
+      EtcdUrl: { default: etcd release }
+      EtcdSha256: { default: SHA-256 of the etcd release }
+      VpcCidr: { default: VPC address range }
+
+Parameters:
+  ClusterSize:
+    Type: String
+    Default: '3'
+    AllowedValues: ['1', '3', '5', '7']
+    Description: The number of etcd members. 3 members tolerate one failure, 5 tolerate two, and 7 tolerate three.
+    ConstraintDescription: must be 1, 3, 5 or 7.
+  WithProxy:
+    Type: String
+    Default: 'yes'
+    AllowedValues: ['no', 'yes']
+    Description: >-
+      Whether to create a client instance. It has etcdctl, and a gateway that forwards 127.0.0.1:2379 to the members.
+  Architecture:
+    Type: String
+    Default: amd64
+    AllowedValues: [amd64, arm64]
+    Description: The processor architecture. It must match the instance type and the etcd release.
+  ImageId:
+    Type: AWS::EC2::Image::Id
+    Description: >-
+      An image (AMI) of Amazon Linux 2023 or Debian for this architecture. Its root device must be /dev/xvda. A change
+      replaces the instances one by one. `scripts/deploy stack` looks up the newest image when it creates the stack, and
+      later only with --newest-image.
+  InstanceType:
+    Type: String
+    Default: ''
+    AllowedPattern: '([a-z0-9-]+\.[a-z0-9-]+)?'
+    Description: The EC2 instance type of the members. If empty, t3.medium or t4g.medium is used.
+    ConstraintDescription: must be an instance type such as m7g.large, or empty.
+  TemplatesUrl:
+    Type: String
+    AllowedPattern: 'https://[^\s?]+[^/]'
+    Description: >-
+      The https:// URL of the nested templates in S3, without a trailing slash. `scripts/deploy stack` uploads them and
+      sets this parameter.
+    ConstraintDescription: must be an https:// URL without a trailing slash.
+  BundleUrl:
+    Type: String
+    AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
+    Description: >-
+      The S3 URL of the bundle that `scripts/deploy bundle` creates. The bucket must be in this region. `scripts/deploy
+      stack` uploads the bundle.
+    ConstraintDescription: must be s3://bucket/key, without dots in the bucket name.
+  BundleSha256:
+    Type: String
+    AllowedPattern: '[0-9a-f]{64}'
+    Description: The SHA-256 checksum of the bundle. `scripts/deploy bundle` prints it.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits.
+  EtcdUrl:
+    Type: String
+    AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
+    Description: >-
+      The S3 URL of an etcd release archive for this architecture. The bucket must be in this region. `scripts/deploy
+      stack` uploads the archive.
+    ConstraintDescription: must be s3://bucket/key, without dots in the bucket name.
+  EtcdSha256:
+    Type: String
+    AllowedPattern: '[0-9a-f]{64}'
+    Description: The SHA-256 checksum of the etcd archive, from the SHA256SUMS file of the release.
+    ConstraintDescription: must be 64 lowercase hexadecimal digits.
+  VpcCidr:
+    Type: String
+    Default: 10.60.0.0/16
+    AllowedPattern: '(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})/16'
+    Description: The IPv4 address range of the VPC, a /16 CIDR block.
+    ConstraintDescription: must be a /16 CIDR block.
+
+Conditions:
+  HasProxy: !Equals [!Ref WithProxy, 'yes']
+
+Resources:
+  Network:
+    Type: AWS::CloudFormation::Stack
+    Properties:
+      Tags:
+        - { Key: 'etcd-aws:quickstart', Value: !Ref AWS::StackName }
+      TemplateURL: !Sub '${TemplatesUrl}/network.yaml'
+      Parameters:
+        NetworkName: !Ref AWS::StackName
+        VpcCidr: !Ref VpcCidr
+  Peers:
+    Type: AWS::CloudFormation::Stack
+    Properties:
+      Tags:
+        - { Key: 'etcd-aws:quickstart', Value: !Ref AWS::StackName }
+      TemplateURL: !Sub '${TemplatesUrl}/etcd-peers.yaml'
+      Parameters:
+        VpcId: !GetAtt Network.Outputs.VpcId
+        SubnetIds: !GetAtt Network.Outputs.SubnetIds
+        ClusterSize: !Ref ClusterSize
+        Architecture: !Ref Architecture
+        ImageId: !Ref ImageId
+        InstanceType: !Ref InstanceType
+        BundleUrl: !Ref BundleUrl
+        BundleSha256: !Ref BundleSha256
+        EtcdUrl: !Ref EtcdUrl
+        EtcdSha256: !Ref EtcdSha256
+  Proxy:
+    Type: AWS::CloudFormation::Stack
+    Condition: HasProxy
+    Properties:
+      Tags:
+        - { Key: 'etcd-aws:quickstart', Value: !Ref AWS::StackName }
+      TemplateURL: !Sub '${TemplatesUrl}/etcd-proxy.yaml'
+      Parameters:
+        PeersGroupName: !GetAtt Peers.Outputs.GroupName
+        ClientSecurityGroupId: !GetAtt Peers.Outputs.ClientSecurityGroupId
+        TlsClientSecretArn: !GetAtt Peers.Outputs.ClientSecretArn
+        VpcId: !GetAtt Network.Outputs.VpcId
+        SubnetIds: !GetAtt Network.Outputs.SubnetIds
+        Architecture: !Ref Architecture
+        ImageId: !Ref ImageId
+        BundleUrl: !Ref BundleUrl
+        BundleSha256: !Ref BundleSha256
+        EtcdUrl: !Ref EtcdUrl
+        EtcdSha256: !Ref EtcdSha256
+
+Outputs:
+  PeersGroupName:
+    Description: The auto scaling group of the members.
+    Value: !GetAtt Peers.Outputs.GroupName
+  ClientSecretArn:
+    Description: The secret that contains the client certificate.
+    Value: !GetAtt Peers.Outputs.ClientSecretArn
+  ClientSecurityGroupId:
+    Description: The client security group. Attach it to the machines that may use this cluster.
+    Value: !GetAtt Peers.Outputs.ClientSecurityGroupId
+  EndpointsCommand:
+    Description: A command that prints the current endpoints.
+    Value: !GetAtt Peers.Outputs.EndpointsCommand
+  VpcId:
+    Description: The VPC.
+    Value: !GetAtt Network.Outputs.VpcId
