@@ -11,7 +11,7 @@ enum Option {
     HELP("Show this help."),
     VERSION("Show the version."),
     ONCE("Decide how etcd starts on this node, write the peers file, and exit."),
-    DRY_RUN("Like the command plan: show the next decision and change nothing."),
+    DRY_RUN("Show what would be done, and change nothing. Without a command, it is the same as plan."),
     CONFIG("FILE", Path.class, "A configuration file (HOCON) that overrides the defaults."),
     OUTPUT("FORMAT", OutputFormat.class, "The output format: text (default) or json."),
     TIMEOUT("DURATION", Duration.class, "How long --once, plan and restart-etcd wait, such as 90s or 5m."),

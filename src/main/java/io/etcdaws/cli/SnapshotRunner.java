@@ -56,7 +56,12 @@ final class SnapshotRunner {
 
     static ExitCode prune(Session session) throws IOException, CommandFailed {
         Snapshots snapshots = session.snapshots(location(session), session.observe());
-        snapshots.prune(snapshots.now(), id -> session.results.println("deleted " + id));
+        if (session.invocation.has(Option.DRY_RUN)) {
+            snapshots.unneeded(snapshots.now()).forEach(id -> session.results.println("would delete " + id));
+            session.results.println("nothing was changed");
+        } else {
+            snapshots.prune(snapshots.now(), id -> session.results.println("deleted " + id));
+        }
         return ExitCode.DONE;
     }
 

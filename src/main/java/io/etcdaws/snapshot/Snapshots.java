@@ -152,25 +152,28 @@ public final class Snapshots {
         }
     }
 
-    /**
-     * Deletes the snapshots that are no longer needed. One from the future, of a node whose clock was ahead, does not make all others
-     * old. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
-     *
-     * @param deleted receives each one that was deleted
-     * @throws IOException at the end, if some could not be deleted
-     */
-    public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
+    /** The snapshots that are no longer needed. One from the future, of a node whose clock was ahead, does not make all others old. */
+    public List<SnapshotId> unneeded(Instant now) throws IOException {
         List<SnapshotId> complete = list();
         List<SnapshotId> past =
                 complete.stream().filter(id -> !id.at().isAfter(now)).toList();
         List<SnapshotId> incomplete =
                 ids(DATA).filter(id -> !complete.contains(id)).toList();
-        List<SnapshotId> unneeded = Stream.concat(
-                        Retention.expired(past).stream(), Retention.abandoned(incomplete, past).stream())
+        return Stream.concat(Retention.expired(past).stream(), Retention.abandoned(incomplete, past).stream())
                 .sorted(NEWEST_FIRST)
                 .toList();
+    }
+
+    /**
+     * Deletes the snapshots that are no longer needed. One that cannot be deleted, for example because of a bucket policy, does not keep
+     * the others.
+     *
+     * @param deleted receives each one that was deleted
+     * @throws IOException at the end, if some could not be deleted
+     */
+    public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        for (SnapshotId id : unneeded) {
+        for (SnapshotId id : unneeded(now)) {
             try {
                 delete(id);
                 deleted.accept(id);

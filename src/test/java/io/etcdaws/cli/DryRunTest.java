@@ -1,0 +1,123 @@
+package io.etcdaws.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.ScriptedServer;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.sandbox.aws.Cloud;
+import io.etcdaws.sandbox.aws.EmulatedAws;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the snapshot commands with {@code --dry-run} on an emulated AWS, with five snapshots in a directory. */
+final class DryRunTest {
+    private static final List<String> PROPERTIES = List.of("aws.accessKeyId", "aws.secretAccessKey", "aws.endpointUrl");
+
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final ScriptedServer clientPort = ScriptedServer.start();
+    private final ScriptedServer peerPort = ScriptedServer.start();
+    private final Map<String, String> environment = new HashMap<>();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void serve() throws IOException {
+        Cloud cloud = new Cloud("etcd", "127.0.0", 1, InstantSource.system());
+        EmulatedAws aws = EmulatedAws.of(kit.system(), cloud);
+        PROPERTIES.forEach(name -> System.setProperty(name, "none"));
+        String apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
+        String metadata = aws.serveMetadata(cloud.add()).toCompletableFuture().join();
+        System.setProperty("aws.endpointUrl", apis);
+        environment.put("ETCD_AWS_METADATA_ENDPOINT", metadata);
+        environment.put("ETCD_AWS_ETCD_CLIENT_PORT", portOf(clientPort));
+        environment.put("ETCD_AWS_ETCD_PEER_PORT", portOf(peerPort));
+        environment.put("ETCD_AWS_ETCD_DATA_DIR", directory + "/data");
+        environment.put("ETCD_AWS_PEERS_FILE_PATH", directory + "/peers");
+        environment.put("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory);
+        Path snapshots = Files.createDirectories(directory.resolve("etcd/c1"));
+        for (int month = 1; month <= 5; month++) {
+            Files.createFile(snapshots.resolve("2020-0" + month + "-01T000000Z.json"));
+            Files.createFile(snapshots.resolve("2020-0" + month + "-01T000000Z.db.gz"));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        PROPERTIES.forEach(System::clearProperty);
+        clientPort.close();
+        peerPort.close();
+        kit.shutdownTestKit();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot prune --dry-run", "--dry-run snapshot prune"})
+    void pruneListsWhatItWouldDeleteAndDeletesNothing(String line) throws IOException {
+        List<Path> before = files();
+
+        assertEquals(ExitCode.DONE, run(line));
+
+        assertEquals("""
+                would delete c1/2020-02-01T000000Z
+                would delete c1/2020-01-01T000000Z
+                nothing was changed
+                """, output.toString(UTF_8));
+        assertEquals(before, files());
+    }
+
+    @Test
+    void pruneDeletesTheSameSnapshotsWithoutTheOption() throws IOException {
+        int before = files().size();
+
+        assertEquals(ExitCode.DONE, run("snapshot prune"));
+
+        assertEquals("deleted c1/2020-02-01T000000Z\ndeleted c1/2020-01-01T000000Z\n", output.toString(UTF_8));
+        assertEquals(before - 4, files().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot save --dry-run", "--dry-run snapshot save", "snapshot verify --dry-run"})
+    void aCommandThatMustWriteRefusesBeforeItBegins(String line) throws IOException {
+        List<Path> before = files();
+
+        assertEquals(ExitCode.CONFIGURATION, run(line));
+
+        assertTrue(output.toString(UTF_8).contains("has no dry run. Nothing was changed"), output::toString);
+        assertEquals(before, files());
+        assertEquals(List.of(), clientPort.requests());
+    }
+
+    private static String portOf(ScriptedServer server) {
+        return String.valueOf(URI.create(server.url()).getPort());
+    }
+
+    private ExitCode run(String line) {
+        PrintStream stream = new PrintStream(output, true, UTF_8);
+        return new Main(environment, stream, stream, new ReconcilerRunner(environment, stream)).run(line.split(" "));
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.sorted().toList();
+        }
+    }
+}
