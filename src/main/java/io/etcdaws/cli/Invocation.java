@@ -35,6 +35,11 @@ record Invocation(Command command, Map<Option, Object> options, Optional<String>
         return decides() ? value(Option.FORCE_NEW_CLUSTER, String.class) : Optional.empty();
     }
 
+    /** Whether {@code --force-new-cluster} has no value. An empty text is a value: it may come from a variable that is not set. */
+    boolean overrulesTag() {
+        return decides() && has(Option.FORCE_NEW_CLUSTER) && givenUp().isEmpty();
+    }
+
     private boolean decides() {
         return command == Command.RUN || command == Command.PLAN;
     }

@@ -4,6 +4,7 @@ import io.etcdaws.membership.EtcdVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The options of the command line. */
@@ -19,7 +20,7 @@ enum Option {
             "CLUSTER",
             String.class,
             "Give up the data of a lost cluster and let the group form a new one. Run it on one node. The log"
-                    + " of a waiting node shows the id."),
+                    + " of a waiting node shows the id. Without the id, run it on every node."),
     NODES("N", Integer.class, "The number of nodes: 1, 3 (default), 5 or 7."),
     ETCD("PATH", Path.class, "The etcd program or its directory. Default: etcd on the PATH."),
     SCRIPT("FILE", Path.class, "A file with commands, one per line. Default: you type them; help lists them."),
@@ -51,11 +52,12 @@ enum Option {
     }
 
     OptionSpec.Builder spec(String... shortNames) {
-        return OptionSpec.builder(longName(), shortNames)
+        OptionSpec.Builder spec = OptionSpec.builder(longName(), shortNames)
                 .userObject(this)
                 .type(type)
                 .arity(type == boolean.class ? "0" : "1")
                 .paramLabel(label)
                 .description(description);
+        return this == FORCE_NEW_CLUSTER ? spec.arity("0..1").fallbackValue(CommandLine.Option.NULL_VALUE) : spec;
     }
 }

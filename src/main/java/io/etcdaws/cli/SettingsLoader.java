@@ -88,6 +88,7 @@ record SettingsLoader(SettingsReader reader) {
                 etcd.peerScheme(),
                 etcd.peerPort(),
                 invocation.givenUp(),
+                invocation.overrulesTag(),
                 reader.text("etcd.cluster-token"),
                 invocation.usesPeriodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
@@ -243,6 +244,11 @@ record SettingsLoader(SettingsReader reader) {
         if (etcd.username().isPresent() && etcd.clientScheme().equals("http")) {
             warnings.add(reader.describeKey("etcd.username") + ", but the client port uses no TLS, so the password is"
                     + " visible on the network");
+        }
+        if (policy.overrulesTag()) {
+            warnings.add("--force-new-cluster names no cluster, so this node ignores the group's tag and may form an"
+                    + " empty cluster. Use it on every node, and remove it afterwards. With the id of the lost cluster,"
+                    + " one node is enough");
         }
         if (onceTimeout.compareTo(policy.stableMargin()) <= 0) {
             warnings.add(reader.describeKey("once.timeout")

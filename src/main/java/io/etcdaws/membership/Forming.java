@@ -93,7 +93,8 @@ record Forming(Observation observation, Policy policy) {
 
     private Optional<Decision> waitForEarlierCluster() {
         Optional<ClusterTag> tag = observation.tag();
-        Optional<Decision> tagged = tag.filter(it -> !it.forming() && !policy.givesUp(it.cluster()))
+        Optional<Decision> tagged = bindingTag()
+                .filter(it -> !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
         return tagged.or(() -> observation
                 .continuity()
@@ -104,6 +105,22 @@ record Forming(Observation observation, Policy policy) {
                         id.toString(),
                         "etcd-aws has seen members of cluster " + id
                                 + " since it started. If they were started by mistake, restart etcd-aws")));
+    }
+
+    /** The tag, if it says that the group has had a cluster and is not overruled. */
+    private Optional<ClusterTag> bindingTag() {
+        return observation.tag().filter(it -> !it.forming() && !policy.overrulesTag());
+    }
+
+    /**
+     * The tagged cluster, if {@code --force-new-cluster} names none. That form applies to this node only, and leaves the tag as it is: it
+     * may have been forgotten in a unit, and must not make other nodes set their data aside.
+     */
+    private Optional<String> overruledCluster() {
+        return observation
+                .tag()
+                .filter(it -> !it.forming() && policy.overrulesTag())
+                .map(ClusterTag::cluster);
     }
 
     /** The cluster that the new one replaces. */
@@ -136,7 +153,7 @@ record Forming(Observation observation, Policy policy) {
 
     /** Starts etcd if the node may have data that is not visible. */
     private Optional<Decision> startIfDataMayBeHidden() {
-        boolean hadCluster = observation.tag().filter(it -> !it.forming()).isPresent()
+        boolean hadCluster = bindingTag().isPresent()
                 || observation.continuity().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(Transition.TERMINATING);
@@ -228,9 +245,12 @@ record Forming(Observation observation, Policy policy) {
         }
         boolean mostForLong =
                 2 * expected.size() > desired && observation.groupStableFor().compareTo(WITHOUT_THE_MISSING) >= 0;
-        if (expected.size() < desired && !mostForLong) {
-            String why = "a new cluster needs all instances, or more than half of them if nothing changes for "
-                    + Describe.duration(WITHOUT_THE_MISSING);
+        boolean needsAll = overruledCluster().isPresent();
+        if (expected.size() < desired && (needsAll || !mostForLong)) {
+            String why = needsAll
+                    ? "a new cluster needs all instances, because --force-new-cluster names no cluster"
+                    : "a new cluster needs all instances, or more than half of them if nothing changes for "
+                            + Describe.duration(WITHOUT_THE_MISSING);
             return Optional.of(Wait.forOthers(
                     "the group to reach its desired capacity (" + expected.size() + " of " + desired + " instances)",
                     RULE.because(why, evidence)));
@@ -278,7 +298,7 @@ record Forming(Observation observation, Policy policy) {
                 .map(instance -> Describe.instance(instance) + " "
                         + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
-        Optional<String> old = predecessor();
+        Optional<String> old = predecessor().or(this::overruledCluster);
         String history =
                 old.map(id -> "--force-new-cluster gave up cluster " + id).orElse("it has never had a cluster");
         Reason reason = RULE.because("no etcd runs in the group, and " + history, evidence);

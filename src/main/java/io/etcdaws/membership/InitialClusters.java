@@ -94,7 +94,12 @@ final class InitialClusters {
         List<List<PeerUrl>> urls = members.stream().map(Member::peerUrls).toList();
         List<String> names = members.stream().map(Member::name).toList();
         Optional<String> predecessor = observation.tag().flatMap(ClusterTag::predecessor);
-        return Stream.of(BootstrapId.token(policy.clusterToken(), names, predecessor), policy.clusterToken())
+        // --force-new-cluster without a value leaves the predecessor in the tag.
+        Optional<String> tagged = observation.tag().map(ClusterTag::cluster);
+        return Stream.of(
+                        BootstrapId.token(policy.clusterToken(), names, predecessor),
+                        BootstrapId.token(policy.clusterToken(), names, tagged),
+                        policy.clusterToken())
                 .filter(token -> BootstrapId.of(urls, token).equals(id))
                 .findFirst();
     }

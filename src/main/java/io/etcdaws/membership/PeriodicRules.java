@@ -68,7 +68,8 @@ final class PeriodicRules {
 
     /** Only the leader's node does this. */
     private Optional<Decision> overwriteTag(ClusterTag tag) {
-        boolean due = turn.leads() && policy.givesUp(tag.cluster()) && !tag.names(view.id());
+        boolean givenUp = policy.givesUp(tag.cluster()) || (policy.overrulesTag() && !tag.replaces(view.id()));
+        boolean due = turn.leads() && givenUp && !tag.names(view.id());
         return due && view.voters().stream().allMatch(view::healthy)
                 ? Optional.of(writeTag(
                         tag.replacedBy(view.id()),

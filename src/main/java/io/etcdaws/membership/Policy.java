@@ -7,6 +7,7 @@ import java.util.Optional;
  * The settings that influence decisions. {@code application.conf} explains them.
  *
  * @param givenUp the cluster that {@code --force-new-cluster} gives up
+ * @param overrulesTag whether {@code --force-new-cluster} names no cluster. The group's tag then does not keep this node from forming one
  * @param periodic the settings of periodic mode; empty in other modes
  */
 public record Policy(
@@ -18,6 +19,7 @@ public record Policy(
         String peerScheme,
         int peerPort,
         Optional<String> givenUp,
+        boolean overrulesTag,
         String clusterToken,
         Optional<Periodic> periodic) {
     /**

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,29 @@ final class MainTest {
                 Map.entry(Option.TIMEOUT, Duration.ofSeconds(90)),
                 Map.entry(Option.FORCE_NEW_CLUSTER, "c1"));
         assertEquals(new Invocation(Command.PLAN, options, Optional.empty()), invocation(line));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            --force-new-cluster                    | PERIODIC | true  |
+            --once --force-new-cluster             | ONCE     | true  |
+            --force-new-cluster --once             | ONCE     | true  |
+            --force-new-cluster plan               | PLAN     | true  |
+            plan --force-new-cluster --output json | PLAN     | true  |
+            --force-new-cluster c1 --once          | ONCE     | false | c1
+            --force-new-cluster c1 plan            | PLAN     | false | c1
+            --once                                 | ONCE     | false |
+            # A variable that is not set must not give up any cluster.
+            --once --force-new-cluster ''          | ONCE     | false | ""
+            --once --force-new-cluster=            | ONCE     | false | ""
+            """)
+    void forcesANewClusterWithOrWithoutAnId(String line, Mode mode, boolean overrulesTag, @Nullable String givenUp) {
+        Settings settings = Settings.load(invocation(line), Map.of());
+
+        assertEquals(mode, settings.reconcile().mode());
+        assertEquals(overrulesTag, settings.policy().overrulesTag());
+        assertEquals(Optional.ofNullable(givenUp), settings.policy().givenUp());
+        assertEquals(overrulesTag, settings.warnings().toString().contains("names no cluster"));
     }
 
     @Test

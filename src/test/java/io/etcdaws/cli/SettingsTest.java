@@ -87,6 +87,7 @@ final class SettingsTest {
             once.timeout                  | 10 minutes            | reconcile.timeout              | PT5M -> PT10M
             bootstrap.stable-margin       | 6s                    | policy.stableMargin            | PT5S -> PT6S
                                           |                       | policy.givenUp                 | none -> none
+                                          |                       | policy.overrulesTag            | false -> false
             membership.join-as            | learner               | policy.joinAs                  | AUTO -> LEARNER
             membership.remove-after       | 2m                    | policy.removeAfter             | PT1M -> PT2M
             membership.confirm-after      | 11s                   | policy.confirmAfter            | PT10S -> PT11S
