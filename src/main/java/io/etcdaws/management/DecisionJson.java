@@ -16,6 +16,7 @@ import io.etcdaws.membership.Decision.WaitForOtherNode;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import io.etcdaws.membership.Decision.WriteTag;
 import io.etcdaws.membership.InitialCluster;
+import io.etcdaws.reconcile.OldNames;
 import java.util.stream.Stream;
 
 /** A decision as JSON, for programs that read plans and the status. */
@@ -31,7 +32,9 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     public static JsonObject of(Decision decision) {
-        return decision.accept(new DecisionJson(decision)).json;
+        JsonObject json = decision.accept(new DecisionJson(decision)).json;
+        OldNames.addToDecision(json, decision);
+        return json;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.SeenCluster;
 import io.etcdaws.reconcile.Audit;
+import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -57,6 +58,7 @@ public final class Metrics implements RoundListener {
     private final Counter rounds;
     private final Histogram roundDuration;
     private final Counter decisions;
+    private final Counter oldDecisions;
     private final Counter awsCalls;
     private final Counter changes;
 
@@ -81,6 +83,8 @@ public final class Metrics implements RoundListener {
                 .register(registry);
         this.decisions = counter("decisions", "Decisions by rule.", "rule");
         Stream.of(Rule.values()).map(Rule::toString).forEach(decisions::initLabelValues);
+        this.oldDecisions = counter("old_decisions", "Decisions by the old number of their rule.", "rule");
+        Stream.of(Rule.values()).map(OldNames::numberOf).forEach(oldDecisions::initLabelValues);
         this.awsCalls = counter(
                 "aws_calls", "Calls of the AWS API by action and outcome. Each attempt counts.", "action", "outcome");
         this.changes = counter(
@@ -114,6 +118,7 @@ public final class Metrics implements RoundListener {
         gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
         gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
         gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
+        gauge("old_condition", "The conditions that were renamed, by their old names.", this::reportRenamed, "kind");
         gauge(
                 "last_snapshot_timestamp_seconds",
                 "When the newest good snapshot was taken, in seconds since 1970.",
@@ -141,9 +146,10 @@ public final class Metrics implements RoundListener {
     public void ended(Round round) {
         rounds.labelValues(result(round)).inc();
         roundDuration.observe(seconds(round.took()));
-        round.decision()
-                .ifPresent(it ->
-                        decisions.labelValues(it.reason().rule().toString()).inc());
+        round.decision().map(it -> it.reason().rule()).ifPresent(rule -> {
+            decisions.labelValues(rule.toString()).inc();
+            oldDecisions.labelValues(OldNames.numberOf(rule)).inc();
+        });
         if (round.converged()) {
             convergedAt = round.endedAt();
         }
@@ -229,10 +235,18 @@ public final class Metrics implements RoundListener {
     }
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
-        List<Condition.Kind> found = Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream())
-                .map(Condition::kind)
-                .toList();
-        Stream.of(Condition.Kind.values()).forEach(kind -> gauge.call(found.contains(kind) ? 1 : 0, lowerCase(kind)));
+        Stream.of(Condition.Kind.values()).map(Metrics::lowerCase).forEach(kind -> gauge.call(valueOf(kind), kind));
+        gauge.call(0, OldNames.RETIRED_CONDITION);
+    }
+
+    /** A metric of its own, because an alert on all conditions would otherwise fire twice. */
+    private void reportRenamed(GaugeWithCallback.Callback gauge) {
+        OldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
+    }
+
+    private int valueOf(String kind) {
+        Stream<Condition> found = Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream());
+        return found.anyMatch(condition -> lowerCase(condition.kind()).equals(kind)) ? 1 : 0;
     }
 
     private Map<String, Long> expiries() {

@@ -12,6 +12,7 @@ import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.reconcile.MembersJson;
+import io.etcdaws.reconcile.OldNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,7 @@ public final class ObservationJson {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(peer -> peers.add(peer(peer.getKey(), peer.getValue())));
         json.add("peers", peers);
+        OldNames.addToObservation(json);
         return json;
     }
 

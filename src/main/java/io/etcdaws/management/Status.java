@@ -11,6 +11,7 @@ import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Reason;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.MonotonicClock;
+import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.view.Problem;
@@ -168,13 +169,19 @@ public final class Status implements RoundListener {
         last.ifPresent(it -> json.add("round", lastRound(it)));
         observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
-        json.add("conditions", Json.tree(conditions()));
+        json.add("conditions", Json.tree(conditions().stream().map(Status::condition).toList()));
         observed.flatMap(Round::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
         json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
         json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
         return Json.text(json);
+    }
+
+    private static JsonObject condition(Condition condition) {
+        JsonObject json = Json.tree(condition).getAsJsonObject();
+        OldNames.addToCondition(json);
+        return json;
     }
 
     private static JsonObject backups(Backups backups, Instant now) {
@@ -206,6 +213,7 @@ public final class Status implements RoundListener {
         json.addProperty("result", round.result());
         json.addProperty("failed", round.failed());
         json.addProperty("converged", round.converged());
+        OldNames.addToRound(json, reason.map(Reason::rule));
         return new Past(round.startedAt(), json);
     }
 

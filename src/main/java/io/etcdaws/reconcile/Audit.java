@@ -63,6 +63,7 @@ public record Audit(Instant at, Node who, ChangeMembership decision, ChangeOutco
         json.add("evidence", MembersJson.texts(reason().evidence()));
         json.addProperty("outcome", outcome.kind().name().toLowerCase(Locale.ROOT));
         json.addProperty("detail", outcome.detail());
+        OldNames.addToAudit(json, reason().rule());
         return json;
     }
 }

@@ -17,6 +17,7 @@ import io.etcdaws.HandClock;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.Credentials.Expiry;
+import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Observation;
@@ -129,6 +130,25 @@ class MetricsTest {
         assertEquals(2, samples.get("etcd_aws_aws_calls_total{action=\"ec2:DescribeInstances\",outcome=\"ok\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"refused\"}"));
         assertEquals(1, samples.get("etcd_aws_membership_changes_total{kind=\"remove\",outcome=\"changed\"}"));
+    }
+
+    @Test
+    void hasTheOldLabelsInMetricsOfTheirOwnSoThatNothingCountsTwice() {
+        metrics.ended(converged(healthy(), new Condition(Condition.Kind.TAG_DIFFERS, "another one", "correct it")));
+        Map<String, Double> samples = scrape();
+        assertEquals(1, samples.get("etcd_aws_old_decisions_total{rule=\"7h\"}"));
+        assertEquals(1, samples.get("etcd_aws_old_condition{kind=\"mark_differs\"}"));
+        assertEquals(0, samples.get("etcd_aws_old_condition{kind=\"mark_refused\"}"));
+        assertEquals(0, samples.get("etcd_aws_condition{kind=\"default_token\"}"));
+        assertEquals(1, sum(samples, "etcd_aws_decisions_total{"));
+        assertEquals(1, sum(samples, "etcd_aws_condition{"));
+    }
+
+    private static double sum(Map<String, Double> samples, String prefix) {
+        return samples.entrySet().stream()
+                .filter(sample -> sample.getKey().startsWith(prefix))
+                .mapToDouble(Map.Entry::getValue)
+                .sum();
     }
 
     /** The value of each sample, by its name and labels. Also checks the names and help texts of all metrics. */

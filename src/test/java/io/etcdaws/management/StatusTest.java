@@ -21,6 +21,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterView;
+import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.WaitForOtherNode;
@@ -58,7 +59,9 @@ class StatusTest {
         assertEquals("start the others", at("decision.fix"));
         assertEquals("seen by <script>alert(1)</script>", at("decision.evidence.0"));
         assertEquals("2026-01-01T12:00:32Z", at("round.nextAt"));
-        assertEquals("{\"kind\":\"few-zones\",\"message\":\"one zone\",\"fix\":\"use two\"}", at("conditions.0"));
+        assertEquals("few-zones", at("conditions.0.kind"));
+        assertEquals("one zone", at("conditions.0.message"));
+        assertEquals("use two", at("conditions.0.fix"));
         assertEquals("i-0000000a", at("observation.instance"));
     }
 
@@ -119,6 +122,37 @@ class StatusTest {
         assertEquals("c1", field(tag, "tag"));
         ClusterView view = SeenCluster.in(healthy()).orElseThrow().view();
         assertEquals("move-leadership", field(new Decision.TransferLeadership(Samples.B, view, hold.reason()), "kind"));
+    }
+
+    @Test
+    void hasTheOldNamesBesideTheNewOnes() {
+        status.ended(refused(healthy(), new Condition(Condition.Kind.TAG_REFUSED, "denied", "allow it"), ONE_ZONE));
+        status.onChangeTried(audit(new Changed(List.of(), "made")));
+
+        assertEquals("start the others", at("decision.wayOut"));
+        assertEquals("refuse", at("decision.oldKind"));
+        assertEquals("a cluster is there without quorum", at("decision.title"));
+        for (String place : List.of("decision", "round", "history.0")) {
+            assertEquals("5b", at(place + ".oldRule"), place);
+        }
+        assertEquals("allow it", at("conditions.0.wayOut"));
+        assertEquals("mark-refused", at("conditions.0.oldKind"));
+        assertEquals("few-zones", at("conditions.1.oldKind"));
+        assertEquals("c1", at("observation.group.clusterMark"));
+        assertEquals("holds_data", at("observation.oldDataDirectory"));
+        assertEquals("6", at("changes.0.oldRule"));
+        assertEquals("changed: made", at("changes.0.oldOutcome"));
+    }
+
+    @Test
+    void renamedDecisionsHaveTheirOldKindAndFields() {
+        Decision left = new WaitForOtherNode(new Remove(Samples.C), Samples.B, reason(Rule.REMOVE_DEAD_MEMBER));
+        assertEquals("leave-to-other", field(left, "oldKind"));
+        assertEquals(field(left, "node"), field(left, "leftTo"));
+        Decision tag = new Decision.WriteTag(ClusterTag.parse("c2 replaces c1"), reason(Rule.TAG_GROUP));
+        assertEquals("write-mark", field(tag, "oldKind"));
+        assertEquals("c2", field(tag, "cluster"));
+        assertEquals("restore-snapshot", field(new Decision.StopEtcd(reason(Rule.RESTORE_SNAPSHOT)), "oldRule"));
     }
 
     private static String field(Decision decision, String name) {
