@@ -27,6 +27,8 @@ final class CommandLineParser {
     private static final List<Option> COMMON = List.of(
             Option.ONCE, Option.DRY_RUN, Option.CONFIG, Option.OUTPUT, Option.TIMEOUT, Option.FORCE_NEW_CLUSTER);
 
+    private static final Set<Command> WITHOUT_DRY_RUN = Set.of(Command.SAVE, Command.VERIFY);
+
     /** The command line is wrong. The message is one line for standard error. */
     static final class Misuse extends Exception {
         Misuse(String problem) {
@@ -55,6 +57,12 @@ final class CommandLineParser {
             }
         }
         Command command = (Command) result.commandSpec().userObject();
+        if (WITHOUT_DRY_RUN.contains(command) && options.containsKey(Option.DRY_RUN)) {
+            throw new Misuse(
+                    "snapshot " + SettingsReader.spelling(command)
+                            + " always writes files, so it has no dry run. Nothing was changed. Run it without --dry-run",
+                    Command.SNAPSHOT);
+        }
         return new Invocation(command, options, Optional.ofNullable(result.matchedPositionalValue(0, null)));
     }
 

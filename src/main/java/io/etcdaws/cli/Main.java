@@ -84,26 +84,15 @@ public final class Main {
             case DOCTOR -> inSession(invocation, session -> new DoctorRunner(session).run());
             case SNAPSHOT ->
                 throw new Misuse("snapshot needs a command: save, list, verify, prune or restore", Command.SNAPSHOT);
-            case SAVE -> inSession(refuseDryRun(invocation), SnapshotRunner::save);
+            case SAVE -> inSession(invocation, SnapshotRunner::save);
             case LIST -> inSession(invocation, SnapshotRunner::list);
-            case VERIFY -> inSession(refuseDryRun(invocation), SnapshotRunner::verify);
+            case VERIFY -> inSession(invocation, SnapshotRunner::verify);
             case PRUNE -> inSession(invocation, SnapshotRunner::prune);
             case RESTORE -> inSession(invocation, session -> new RestoreRunner(session).run());
             case DEFRAG -> inSession(invocation, MaintenanceRunner::defragment);
             case RESTART_ETCD -> inSession(invocation, MaintenanceRunner::restartEtcd);
             case SANDBOX -> runSandbox(CommandLineParser.sandboxOptions(invocation));
         };
-    }
-
-    /** For the snapshot commands that cannot do their work without writing. */
-    private static Invocation refuseDryRun(Invocation invocation) throws Misuse {
-        if (invocation.has(Option.DRY_RUN)) {
-            throw new Misuse(
-                    "snapshot " + SettingsReader.spelling(invocation.command())
-                            + " always writes files, so it has no dry run. Nothing was changed. Run it without --dry-run",
-                    Command.SNAPSHOT);
-        }
-        return invocation;
     }
 
     private ExitCode runSandbox(SandboxOptions options) throws Exception {
