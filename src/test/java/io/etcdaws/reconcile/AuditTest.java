@@ -19,8 +19,8 @@ class AuditTest {
         assertFalse(line.contains("\n"), line);
         JsonObject json = JsonParser.parseString(line).getAsJsonObject();
         assertEquals(
-                List.of("at", "who", "change", "before", "after", "rule", "why", "evidence", "outcome", "detail"),
-                List.copyOf(json.keySet()));
+                "at who change before after rule why evidence outcome detail oldRule oldOutcome",
+                String.join(" ", json.keySet()));
         assertEquals("2026-01-01T12:00:00Z", json.get("at").getAsString());
         assertEquals(
                 "{\"instance\":\"i-0000000a\",\"address\":\"10.0.0.1\",\"zone\":\"a\"}",
