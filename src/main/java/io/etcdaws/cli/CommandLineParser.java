@@ -96,7 +96,7 @@ final class CommandLineParser {
         return Objects.requireNonNull(parent.getSubcommands().get(SettingsReader.spelling(command)));
     }
 
-    private static CommandLine commandLine() {
+    static CommandLine commandLine() {
         CommandSpec root = withCommands(
                 Command.RUN.spec().name("etcd-aws"),
                 Command.SETUP.spec(),

@@ -1,6 +1,8 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsFailure.Kind;
+import java.util.List;
+import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /** Creates AWS and metadata failures for tests of the code that handles them. */
@@ -10,6 +12,14 @@ public final class AwsFailures {
     /** A permanent failure. */
     public static AwsFailure of(Kind kind, String message) {
         return AwsFailure.of(kind, message);
+    }
+
+    /** The labels in metrics of the ways in which a call can fail. */
+    public static List<String> outcomes() {
+        return Stream.of(Kind.values())
+                .filter(kind -> !kind.isAboutGroup())
+                .map(Kind::outcome)
+                .toList();
     }
 
     /** A retryable failure. */

@@ -1,0 +1,62 @@
+package io.etcdaws.cli;
+
+import static io.etcdaws.released.Specimens.TEXT;
+
+import io.etcdaws.reconcile.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** Lists the command lines that the real parser accepts, and the exit codes. */
+public final class PresentCommands {
+    /** Shows the type of an option that does not accept every text. */
+    private static final List<String> VALUES =
+            List.of("text", "json", "90s", "PT90S", "2026-12-17T12:00:00Z", "3.6", "1", "3", "5", "7");
+
+    private PresentCommands() {}
+
+    public static List<String> commandLines() {
+        List<String> lines = new ArrayList<>();
+        addCommand("etcd-aws", CommandLineParser.commandLine(), lines);
+        return lines;
+    }
+
+    public static List<String> exitCodes() {
+        return Stream.of(ExitCode.values())
+                .map(code -> code.name() + " " + code.code())
+                .toList();
+    }
+
+    private static void addCommand(String name, CommandLine command, List<String> lines) {
+        List<String> forms = accepted(Stream.of(name, name + " " + TEXT));
+        lines.addAll(forms);
+        for (String option : command.getCommandSpec().optionsMap().keySet()) {
+            forms.stream().limit(1).forEach(shortest -> addOption(shortest + " " + option, lines));
+        }
+        command.getSubcommands().forEach((word, inner) -> addCommand(name + " " + word, inner, lines));
+    }
+
+    private static void addOption(String line, List<String> lines) {
+        lines.addAll(accepted(Stream.of(line)));
+        List<String> withText = accepted(Stream.of(line + "=" + TEXT));
+        lines.addAll(withText.isEmpty() ? accepted(VALUES.stream().map(value -> line + "=" + value)) : withText);
+    }
+
+    private static List<String> accepted(Stream<String> lines) {
+        return lines.filter(PresentCommands::isAccepted).toList();
+    }
+
+    private static boolean isAccepted(String line) {
+        try {
+            Invocation invocation =
+                    CommandLineParser.parse(Stream.of(line.split(" ")).skip(1).toArray(String[]::new));
+            if (invocation.command() == Command.SANDBOX) {
+                CommandLineParser.sandboxOptions(invocation);
+            }
+            return true;
+        } catch (CommandLineParser.Misuse e) {
+            return false;
+        }
+    }
+}
