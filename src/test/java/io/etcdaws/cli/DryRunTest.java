@@ -11,7 +11,6 @@ import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -107,7 +106,7 @@ final class DryRunTest {
     }
 
     private static String portOf(ScriptedServer server) {
-        return String.valueOf(URI.create(server.url()).getPort());
+        return String.valueOf(server.url().getPort());
     }
 
     private ExitCode run(String line) {
