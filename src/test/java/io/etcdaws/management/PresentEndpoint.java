@@ -54,7 +54,8 @@ public final class PresentEndpoint {
         List<String> lines = new ArrayList<>();
         JsonShape health = new JsonShape();
         Stream<String> files = Literals.in("view", "\\w+\\.\\w+").stream().map(name -> "/" + name);
-        for (String path : Stream.concat(Literals.in("management", "/[\\w/.-]*").stream(), files).toList()) {
+        Stream<String> paths = Stream.concat(Stream.of("/"), Literals.in("management", "/[\\w/.-]+").stream());
+        for (String path : Stream.concat(paths, files).toList()) {
             for (String method : List.of("GET", "HEAD")) {
                 RawHttp.Response answer = http.send(method, path, "");
                 if (answer.status() != 404) {
