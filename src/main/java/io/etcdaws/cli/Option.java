@@ -4,7 +4,6 @@ import io.etcdaws.membership.EtcdVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The options of the command line. */
@@ -58,6 +57,6 @@ enum Option {
                 .arity(type == boolean.class ? "0" : "1")
                 .paramLabel(label)
                 .description(description);
-        return this == FORCE_NEW_CLUSTER ? spec.arity("0..1").fallbackValue(CommandLine.Option.NULL_VALUE) : spec;
+        return this == FORCE_NEW_CLUSTER ? spec.arity("0..1").fallbackValue(null) : spec;
     }
 }
