@@ -38,9 +38,8 @@ public final class PresentCommands {
     }
 
     private static void addOption(String line, List<String> lines) {
-        lines.addAll(accepted(Stream.of(line)));
-        List<String> withText = accepted(Stream.of(line + "=" + TEXT));
-        lines.addAll(withText.isEmpty() ? accepted(VALUES.stream().map(value -> line + "=" + value)) : withText);
+        List<String> forms = accepted(Stream.of(line, line + "=" + TEXT));
+        lines.addAll(forms.isEmpty() ? accepted(VALUES.stream().map(value -> line + "=" + value)) : forms);
     }
 
     private static List<String> accepted(Stream<String> lines) {

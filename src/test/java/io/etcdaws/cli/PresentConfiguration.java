@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Lists the keys with their defaults and with values that the real loader accepts, and the variables that set them. */
 public final class PresentConfiguration {
@@ -20,7 +19,10 @@ public final class PresentConfiguration {
 
     /** Shows the type of a key that does not accept every text. */
     private static final List<String> VALUES = List.of(
-            "7s", "7", "true", "false", "off", FILE, "http://host:7", "host:7", "s3://bucket/prefix", "file:///directory");
+            "7s", "7", FILE, "http://host:7", "true", "false", "off", "host:7", "s3://bucket/prefix", "file:///directory");
+
+    /** A key that accepts one of these has no other form. */
+    private static final List<String> TYPES = VALUES.subList(0, 4);
 
     /** Keys that are only valid together. */
     private static final String COMPANIONS = """
@@ -63,9 +65,12 @@ public final class PresentConfiguration {
             return;
         }
         Matcher choices = CHOICES.matcher(refusal.get());
-        for (String value : choices.find() ? Stream.of(choices.group(1).split(", ")).toList() : VALUES) {
+        for (String value : choices.find() ? List.of(choices.group(1).split(", ")) : VALUES) {
             if (refusal(key, value, withFile).isEmpty()) {
                 lines.add(key + " = " + value);
+                if (TYPES.contains(value)) {
+                    return;
+                }
             }
         }
     }
