@@ -32,12 +32,16 @@ record Invocation(Command command, Map<Option, Object> options, Optional<String>
 
     /** The cluster in {@code --force-new-cluster}. */
     Optional<String> givenUp() {
-        return decides() ? value(Option.FORCE_NEW_CLUSTER, String.class) : Optional.empty();
+        return forcesNewCluster().filter(cluster -> !cluster.equals(Option.NO_VALUE));
     }
 
     /** Whether {@code --force-new-cluster} has no value. An empty text is a value: it may come from a variable that is not set. */
     boolean overrulesTag() {
-        return decides() && has(Option.FORCE_NEW_CLUSTER) && givenUp().isEmpty();
+        return forcesNewCluster().equals(Optional.of(Option.NO_VALUE));
+    }
+
+    private Optional<String> forcesNewCluster() {
+        return decides() ? value(Option.FORCE_NEW_CLUSTER, String.class) : Optional.empty();
     }
 
     private boolean decides() {

@@ -32,6 +32,9 @@ enum Option {
     IF_UPGRADING("Save only during an upgrade, when this node runs a newer etcd than another member."),
     UPGRADE_TO("VERSION", EtcdVersion.class, "Also check if etcd can be upgraded to this version, such as 3.6.");
 
+    /** Stands for a value that was left out. No argument of a process can contain this character. */
+    static final String NO_VALUE = "\0";
+
     private final String label;
     private final Class<?> type;
     private final String description;
@@ -57,6 +60,6 @@ enum Option {
                 .arity(type == boolean.class ? "0" : "1")
                 .paramLabel(label)
                 .description(description);
-        return this == FORCE_NEW_CLUSTER ? spec.arity("0..1").fallbackValue(null) : spec;
+        return this == FORCE_NEW_CLUSTER ? spec.arity("0..1").fallbackValue(NO_VALUE) : spec;
     }
 }
