@@ -462,7 +462,7 @@ class TemplatesTest(unittest.TestCase):
                 self.assertEqual(("HTTP", "2381", "/readyz"), tuple(target[f"HealthCheck{part}"] for part in ("Protocol", "Port", "Path")))
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
-        """test_nodes.py runs the user data of members."""
+        """test_periodic_template.py runs the user data of members."""
         texts = [renderings(name)[0].user_data() for name in ("etcd-peers", "etcd-proxy")]
         first, second = (text.split("etcd-aws setup")[0] for text in texts)
         self.assertEqual(first, second)

@@ -10,17 +10,17 @@ from __future__ import annotations
 import atexit
 import contextlib
 import ctypes
+import itertools
 import os
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from server import Aws, aws_cli_settings, listen, serve
+from server import Aws, aws_cli_settings, listen, reset_moto, serve
 from support import PATIENCE_SECONDS, run, wait_until, write
 
 AWS_ADDRESS, AWS_PORT = "169.254.169.253", 8000
@@ -29,6 +29,7 @@ METADATA_ADDRESS = "169.254.169.254"
 SUBNET = "10.77.0"
 CLONE_NEWNET = 0x40000000
 CGROUPS = [path for path in (Path("/sys/fs/cgroup/systemd"), Path("/sys/fs/cgroup/unified")) if path.is_dir()]
+CLOUD_NUMBERS = itertools.count()
 
 
 def ip(command: str) -> None:
@@ -43,25 +44,28 @@ def enter(namespace: str) -> None:
 
 
 class Cloud:
-    """The emulated AWS, the network of the machines, and the machines."""
+    """The emulated AWS, the network of the machines, and the machines. A process has one at a time, because it has one moto."""
 
     def __init__(self, rootfs: str, group: str, desired: int) -> None:
         self.rootfs = rootfs
         self.disks = rootfs  # the overlay layers of new machines, top layer first
-        self.prefix = f"ea{os.getpid() % 10000}"
+        self.prefix = f"ea{os.getpid()}c{next(CLOUD_NUMBERS)}"
         self.work = Path(tempfile.mkdtemp(prefix="etcd-aws-nodes."))
         self.machines: dict[str, Machine] = {}
         atexit.register(self.close)
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # a normal exit removes the machines
+        signal.signal(signal.SIGTERM, signal.default_int_handler)  # ends all tests as Ctrl-C does, which removes the machines
         self.bridge, self.aws_namespace = f"{self.prefix}net", f"{self.prefix}aws"
         ip(f"netns add {self.bridge}")
         ip(f"-n {self.bridge} link add br0 type bridge")
         ip(f"-n {self.bridge} link set br0 up")
         self.plug(self.aws_namespace, "aws", f"{SUBNET}.253/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
+        reset_moto()
         self.aws = Aws(group, SUBNET, desired)
         with ThreadPoolExecutor(initializer=enter, initargs=(self.aws_namespace,)) as inside:
-            serve(inside.submit(listen, self.aws.call, AWS_ADDRESS, AWS_PORT).result())
-            serve(inside.submit(listen, self.aws.metadata, METADATA_ADDRESS, 80).result())
+            services = ((self.aws.call, AWS_ADDRESS, AWS_PORT), (self.aws.metadata, METADATA_ADDRESS, 80))
+            self.servers = [inside.submit(listen, *service).result() for service in services]
+        for server in self.servers:
+            serve(server)
 
     def plug(self, namespace: str, link: str, *addresses: str) -> None:
         """Creates a network namespace and connects its eth0 to the bridge."""
@@ -86,6 +90,8 @@ class Cloud:
         atexit.unregister(self.close)
         for machine in list(self.machines.values()):
             machine.destroy()
+        for server in self.servers:
+            server.shutdown()
         self.aws.stop()
         for namespace in (self.bridge, self.aws_namespace):
             run("ip", "netns", "delete", namespace, code=None)
@@ -97,13 +103,15 @@ class Machine:
 
     def __init__(self, cloud: Cloud, instance: str, address: str) -> None:
         self.cloud, self.instance, self.address = cloud, instance, address
+        self.environment: dict[str, str] = {}  # for the commands that a test runs here
         number = address.rsplit(".", 1)[1]
         self.namespace = f"{cloud.prefix}n{number}"
         self.directory = cloud.work / instance
         self.root = self.directory / "root"
         for name in ("root", "upper", "work"):
             (self.directory / name).mkdir(parents=True)
-        options = f"lowerdir={cloud.disks},upperdir={self.directory}/upper,workdir={self.directory}/work"
+        # volatile skips fsync. The host keeps the writes of a machine that loses its power anyway.
+        options = f"lowerdir={cloud.disks},upperdir={self.directory}/upper,workdir={self.directory}/work,volatile"
         run("mount", "-t", "overlay", "overlay", "-o", options, self.root)
         cloud.plug(self.namespace, f"v{number}", f"{address}/24")
         # As on EC2, the metadata service is link-local, and other networks are behind a router. This router does not exist.
@@ -138,7 +146,8 @@ class Machine:
             return ""  # the machine is off
 
     def command(self, *command: str) -> list[str]:
-        return ["nsenter", "-t", self.init() or "0", "-m", "-u", "-i", "-n", "-p", "-C", "--", *command]
+        variables = [f"{name}={value}" for name, value in self.environment.items()]
+        return ["nsenter", "-t", self.init() or "0", "-m", "-u", "-i", "-n", "-p", "-C", "--", "env", *variables, *command]
 
     def run(self, *command: str) -> str:
         return run(*self.command(*command))

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from moto.server import DomainDispatcherApplication, create_backend_app
-from werkzeug import Request, Response
+from werkzeug import Client, Request, Response
 from werkzeug.serving import BaseWSGIServer, make_server
 
 from support import ARCHIVE, JAR, ROOT
@@ -60,6 +60,11 @@ class Aws:
         return forward(request, next(each["metadata"] for each in self.instances if each["address"] == request.remote_addr))
 
 
+def reset_moto() -> None:
+    """Deletes everything that earlier tests have created in moto."""
+    assert Client(MOTO).post("/moto-api/reset").status_code == 200
+
+
 def aws_cli_settings(url: str) -> dict[str, str]:
     """The variables that point the AWS CLI at an emulated AWS."""
     return {"AWS_ENDPOINT_URL": url, "AWS_DEFAULT_REGION": "us-east-1", "AWS_PAGER": "", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test"}
@@ -81,6 +86,6 @@ def listen(answer: Callable[[Request], Any], address: str = "127.0.0.1", port: i
 
 
 def serve(server: BaseWSGIServer) -> str:
-    """Serves until this process ends, and returns the URL."""
+    """Serves until the server's shutdown or the end of this process, and returns the URL."""
     threading.Thread(target=server.serve_forever, daemon=True).start()
     return f"http://{server.host}:{server.port}"

@@ -121,7 +121,7 @@ class PermissionsTest(DirectoryTest):
         with log.open("w") as output, running(LAUNCHER, output=output, **self.settings, **settings):
             file = self.directory / "etcd-peers"
             wait_until(file.is_file, log.read_text)
-            with running("bash", "-c", f'set -a; . {file}; exec "$ETCD_35/bin/etcd"'):
+            with running("bash", "-c", f'set -a; . {file}; exec "$ETCD_36/bin/etcd"'):
                 yield log
 
     def test_oneShotModeNeedsExactlyItsPolicy(self) -> None:

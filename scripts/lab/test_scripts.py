@@ -660,7 +660,7 @@ class DocumentationTest(unittest.TestCase):
     BY_HAND = "Upgrade from etcd 2"
 
     def test_everyCommandOfTheRunbooksIsRunByATest(self) -> None:
-        tests = "".join((SCRIPTS / f"lab/{name}.py").read_text() for name in ("test_nodes", "test_scripts"))
+        tests = "".join(file.read_text() for file in (SCRIPTS / "lab").glob("*.py"))
         books = runbooks.runbooks()
         books.pop(self.BY_HAND)
         named = re.findall(r'\(?"([A-Z][a-z ]+)", "([^"]+)"', tests)
