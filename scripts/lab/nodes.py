@@ -147,7 +147,8 @@ class Machine:
 
     def command(self, *command: str) -> list[str]:
         variables = [f"{name}={value}" for name, value in self.environment.items()]
-        return ["nsenter", "-t", self.init() or "0", "-m", "-u", "-i", "-n", "-p", "-C", "--", "env", *variables, *command]
+        # Linux divides the CPU time among sessions. Without setsid, all commands of all tests together would get as much as one service.
+        return ["nsenter", "-t", self.init() or "0", "-m", "-u", "-i", "-n", "-p", "-C", "--", "setsid", "--wait", "env", *variables, *command]
 
     def run(self, *command: str) -> str:
         return run(*self.command(*command))

@@ -28,7 +28,6 @@ case $url in
     *) exec /usr/bin/curl "$@" ;;
 esac
 """
-ZRAM = Path("/sys/class/zram-control")
 
 
 def user_data() -> str:
@@ -39,21 +38,24 @@ def user_data() -> str:
     return script.replace(PSEUDO["AuthoritySecret"], "etcd/authority").replace(PSEUDO["ClientSecret"], "etcd/client")
 
 
-def remove_disk(number: str) -> bool:
+def reset(device: Path) -> bool:
     with contextlib.suppress(OSError):  # it is busy until the kernel has released the mounts of its machine
-        (ZRAM / "hot_remove").write_text(number)
-    return not Path(f"/sys/block/zram{number}").exists()
+        (device / "reset").write_text("1")
+    return is_unused(device)
+
+
+def is_unused(device: Path) -> bool:
+    return (device / "initstate").read_text().strip() == "0"
 
 
 class UserDataTest(unittest.TestCase):
     def attach_blank_disk(self, machine: Machine) -> str:
         """Returns the path of a new block device in memory (zram)."""
-        if not ZRAM.is_dir():
+        if not Path("/sys/class/zram-control").is_dir():
             run("modprobe", "zram")
-        number = (ZRAM / "hot_add").read_text().strip()
-        self.addCleanup(wait_until, lambda: remove_disk(number), f"zram{number} is removed")
-        device = Path(f"/sys/block/zram{number}")
+        device = wait_until(lambda: next(filter(is_unused, Path("/sys/block").glob("zram*")), None), "a zram device is unused")
         (device / "disksize").write_text("256M")
+        self.addCleanup(wait_until, lambda: reset(device), f"{device.name} is reset")
         machine.run("mknod", f"/dev/{device.name}", "b", *(device / "dev").read_text().strip().split(":"))
         return f"/dev/{device.name}"
 
