@@ -16,11 +16,7 @@ RELEASED = ROOT / "src/test/resources/released"
 ENTER = """cd "$1"
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root
 mount -t proc proc root/proc
-mount -t tmpfs run root/run
-mount -t tmpfs dev root/dev
-for name in null zero urandom; do touch root/dev/$name; mount --bind /dev/$name root/dev/$name; done
-ln -s /proc/self/fd root/dev/fd
-mkdir -p "root$2"; mount --bind -o ro "$2" "root$2"
+[ -e "root$2/bin" ] || mount --bind --mkdir -o ro "$2" "root$2"
 exec chroot root env -i -C /sources HOME=/root PATH=/stubs/bin:/usr/local/bin:/usr/sbin:/usr/bin bash -ec "$3"
 """
 STUBS = {
@@ -48,9 +44,10 @@ class ScratchRoot:
         self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir="/dev/shm"))
         self.files = self.directory / "upper"
         self.namespaces = ["--mount", "--pid", *([] if network else ["--net"])]
-        for name in ("root", "work", "upper/enabled", "upper/sources"):
+        for name in ("root", "work", "upper/dev", "upper/enabled", "upper/sources"):
             (self.directory / name).mkdir(parents=True)
         self.files.chmod(0o755)
+        run("cp", "-a", "/dev/null", "/dev/zero", "/dev/urandom", "/dev/fd", self.files / "dev")
         copied = [sources / name for name in ("scripts", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
         run("cp", "-a", *copied, self.files / "sources")
         self.write("/sources/target/etcd-aws.jar", JAR)
@@ -58,7 +55,7 @@ class ScratchRoot:
         self.write("/calls", "", 0o666)
         for name, commands in STUBS.items():
             self.stub(name, commands)
-        self.run("rm -rf /etc/etcd-aws /opt/etcd-aws /var/{lib,cache}/etcd* {/etc,/usr/lib}/systemd/system/etcd* /usr/local/bin/etcd*")
+        self.run("rm -rf /run/systemd /etc/etcd-aws /opt/etcd-aws /var/{lib,cache}/etcd* {/etc,/usr/lib}/systemd/system/etcd* /usr/local/bin/etcd*")
 
     def close(self) -> None:
         shutil.rmtree(self.directory)

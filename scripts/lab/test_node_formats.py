@@ -1,5 +1,6 @@
 """Checks that a node opens the options and TLS secrets that released commits wrote, and refuses those of a later version."""
 
+import functools
 import re
 import unittest
 
@@ -19,6 +20,16 @@ def settings(text: str) -> set[str]:
     return {line for line in text.splitlines() if not line.startswith("#")}
 
 
+@functools.cache
+def package() -> bytes:
+    root = ScratchRoot()
+    try:
+        root.run("scripts/package --only deb; mv target/*.deb /etcd-aws.deb")
+        return (root.files / "etcd-aws.deb").read_bytes()
+    finally:
+        root.close()
+
+
 class NodeTest(unittest.TestCase):
     def node(self, commit: str = "", role: str = "member", network: bool = False) -> ScratchRoot:
         """A machine with today's package, and with the files and data of a node of this commit. Its certificates never expire."""
@@ -27,7 +38,8 @@ class NodeTest(unittest.TestCase):
         root.stub("date", f'if [[ $* == +%s ]]; then echo {WRITTEN_AT}; else exec /usr/bin/date "$@"; fi')
         root.stub("openssl", 'if [[ $1 == verify ]]; then set -- verify -no_check_time "${@:2}"; fi; exec /usr/bin/openssl "$@"')
         root.stub("aws", "exit 1")
-        root.run("scripts/package --only deb; apt-get install target/*.deb")
+        (root.files / "etcd-aws.deb").write_bytes(package())
+        root.run("dpkg-deb --extract /etcd-aws.deb /; systemd-sysusers")
         if commit:
             root.add(RELEASED / commit / "node" / role)
             root.write("/root/authority.pem", (RELEASED / commit / "node/authority.pem").read_text())

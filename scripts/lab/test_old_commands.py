@@ -19,7 +19,8 @@ class OldCommandsTest(unittest.TestCase):
         return self.root.read("/calls")
 
     def unpack_bundle(self) -> None:
-        self.root.run("tar -czf /root/java.tar.gz -C / stubs; scripts/deploy bundle /root/bundle.tar.gz --java /root/java.tar.gz; tar -xzf /root/bundle.tar.gz -C /root")
+        self.root.run("tar -czf /root/java.tar.gz -C / stubs; scripts/deploy bundle /root/bundle.tar.gz --java /root/java.tar.gz")
+        self.root.run("tar -xzf /root/bundle.tar.gz -C /root")
 
     def test_installTakesThePackageAndJavaFromTheBundleOnlyOnce(self) -> None:
         self.unpack_bundle()
@@ -28,6 +29,12 @@ class OldCommandsTest(unittest.TestCase):
         self.assertEqual("/opt/etcd-aws/java (Java 17)\n", self.root.run("/usr/local/bin/etcd-aws --launcher-java"))
         self.assertNotRegex(self.calls(f"{INSTALL} --again"), "apt-get|restart")
         self.assertIn("apt-get", self.calls(f"dpkg --no-triggers -r etcd-aws; {INSTALL} --again"))
+
+    def test_installTakesTheRpmOnOtherSystemsThanDebian(self) -> None:
+        self.unpack_bundle()
+        self.root.stub("rpm", 'exec /usr/bin/rpm --nodeps "$@"')  # Debian's rpm does not know what Debian's packages provide
+        self.assertRegex(self.calls(f"rm /etc/debian_version; {INSTALL} --group etcd"), r"rpm -U .*noarch\.rpm")
+        self.assertIn("ETCD_AWS_GROUP_NAME=etcd\n", self.root.run("etcd-aws"))
 
     def test_installWorksWhereTheTemplatesLeaveTheBundle(self) -> None:
         self.unpack_bundle()

@@ -8,11 +8,8 @@ import unittest
 from pathlib import Path
 
 from scratch_root import RELEASED, ScratchRoot
-from support import ROOT
+from support import ROOT, sha256
 
-VARIABLES = f"""LAB_PYTHON={sys.executable}
-ETCD_SHA256=$(sha256sum </root/etcd.tar.gz | cut -c -64) JAR_SHA256=$(sha256sum <target/etcd-aws.jar | cut -c -64)
-"""
 STUBS = {
     "aws": "echo 10.0.0.2",
     # One answer for the metadata, for etcd and for AWS.
@@ -41,12 +38,14 @@ def prepare(sources: Path) -> ScratchRoot:
 
 
 def failed_calls(root: ScratchRoot, calls: list[str]) -> list[str]:
+    etcd, jar = (sha256(root.files / file) for file in ("root/etcd.tar.gz", "sources/target/etcd-aws.jar"))
+    variables = f"LAB_PYTHON={sys.executable} ETCD_SHA256={etcd} JAR_SHA256={jar}\n"
     failed = []
     for call in calls:
         code, text, command = (part.strip() for part in call.split("|", 2))
         root.write("/calls", "", 0o666)
         try:
-            said = root.run(VARIABLES + command, int(code))
+            said = root.run(variables + command, int(code))
             assert text in said + root.read("/calls"), f"the text is missing in:\n{said}"
         except AssertionError as error:
             failed.append(f"{call}\n    {str(error).rpartition(') ended')[2][-400:]}")
