@@ -16,33 +16,82 @@ import java.util.Optional;
 public final class Decider {
     private final Observation observation;
     private final Policy policy;
+    private final FoundClusters found;
+
+    /** This node in the member list; empty if it is not listed, or if there is no list. */
+    private final Optional<Listed> listed;
+
+    private final Optional<PeriodicRules> periodic;
+
+    private record Listed(Member own, ClusterView view, boolean hasQuorum) {}
 
     private Decider(Observation observation, Policy policy) {
         this.observation = observation;
         this.policy = policy;
+        this.found = ClusterFinder.find(observation);
+        this.listed = found.view()
+                .flatMap(view -> Self.in(view, observation).map(own -> new Listed(own, view, found.serves())));
+        this.periodic =
+                listed.filter(Listed::hasQuorum).flatMap(it -> PeriodicRules.of(it.own, it.view, observation, policy));
     }
 
     public static Decision decide(Observation observation, Policy policy) {
         Decider decider = new Decider(observation, policy);
-        FoundClusters found = ClusterFinder.find(observation);
-        return policy.role() == Role.PROXY ? decider.followMembers(found) : decider.decideForMember(found);
+        for (Rule rule : Rule.values()) {
+            Optional<Decision> decision = decider.apply(rule);
+            if (decision.isPresent()) {
+                return decision.get();
+            }
+        }
+        throw new IllegalStateException("no rule applies to " + observation);
     }
 
-    private Decision decideForMember(FoundClusters found) {
-        return Restoring.decide(found, observation, policy)
-                .or(() -> Leaving.decideIfTerminating(found, observation, policy))
-                .or(() -> OwnData.refuseDataWithoutLog(observation.dataDirectory()))
-                .or(() -> OwnData.refuseCopiedData(observation))
-                .or(() -> OwnData.stopDuplicateMember(observation, policy))
-                .or(() -> OldData.decide(found, observation, policy))
-                .or(() -> refuseSeveralClusters(found))
-                .or(() -> GroupLoss.decide(observation, policy))
-                .or(this::completeWarmPoolLaunch)
-                .orElseGet(() -> decideByClusterState(found));
-    }
-
-    private Optional<Decision> refuseSeveralClusters(FoundClusters found) {
-        return found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters(found)) : Optional.empty();
+    /** Empty if the rule does not apply. A rule may assume that no earlier one applies. */
+    private Optional<Decision> apply(Rule rule) {
+        return switch (rule) {
+            // Without it, there would be no observation.
+            case IDENTIFY_NODE -> Optional.empty();
+            case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
+            case RESTORE_SNAPSHOT -> Restoring.decide(found, observation, policy);
+            case LEAVE_CLUSTER -> Leaving.decideIfTerminating(found, observation, policy);
+            case REFUSE_DATA_WITHOUT_LOG -> OwnData.refuseDataWithoutLog(observation.dataDirectory());
+            case REFUSE_COPIED_DATA ->
+                OwnData.refuseCopiedData(observation).or(() -> OwnData.stopDuplicateMember(observation, policy));
+            case SET_ASIDE_OLD_DATA -> OldData.decide(found, observation, policy);
+            case SEVERAL_CLUSTERS ->
+                found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
+            case CONFIRM_GROUP_LOSS -> GroupLoss.decide(observation, policy);
+            case ENTER_WARM_POOL -> completeWarmPoolLaunch();
+            case LEAVE_IF_AT_RISK ->
+                found.withQuorum().flatMap(view -> Leaving.decideIfAtRisk(view, observation, policy));
+            case START_WITH_OWN_DATA ->
+                observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
+            case JOIN_CLUSTER ->
+                found.withQuorum()
+                        .filter(view -> listed.isEmpty())
+                        .map(view -> Joining.decide(view, observation, policy));
+            case START_AS_ADDED_MEMBER -> listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
+            case REPLACE_LOST_DISK ->
+                listed.filter(it -> it.hasQuorum && observation.dataDirectory().isEmpty())
+                        .map(it -> replaceLostDisk(it.own, it.view));
+            case CONTINUE_AS_MEMBER ->
+                listed.filter(it -> it.hasQuorum && periodic.isEmpty()).map(it -> continueAsMember(it.own, it.view));
+            case FORM_NEW_CLUSTER ->
+                found.kind() == FoundClusters.Kind.NOTHING
+                        ? Optional.of(Forming.decide(observation, policy))
+                        : Optional.empty();
+            case WAIT_FOR_QUORUM -> waitForQuorum();
+            case TAG_GROUP -> periodic.flatMap(PeriodicRules::tagGroup);
+            case COMPLETE_LAUNCH -> periodic.flatMap(PeriodicRules::completeLaunch);
+            case REMOVE_DEAD_MEMBER -> periodic.flatMap(PeriodicRules::removeDeadMember);
+            case PROMOTE_LEARNER -> periodic.flatMap(PeriodicRules::promoteReadyLearner);
+            case REMOVE_STUCK_LEARNER -> periodic.flatMap(PeriodicRules::removeStuckLearner);
+            case CORRECT_PEER_URL -> periodic.flatMap(PeriodicRules::correctPeerUrl);
+            case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicRules::waitForOthers);
+            case NO_CHANGE_NEEDED -> periodic.map(PeriodicRules::keepMembers);
+            // It runs beside the rounds, see Defragmentation.
+            case DEFRAGMENT -> Optional.empty();
+        };
     }
 
     /** Completes the launch hook of a new instance in the warm pool, because it only joins when it leaves the pool. */
@@ -62,49 +111,43 @@ public final class Decider {
                                 "lifecycle state: " + state)));
     }
 
-    /** Decides for a node that is not terminating, after the group's answer was confirmed. */
-    private Decision decideByClusterState(FoundClusters found) {
+    /** Starts the data unless its own cluster has quorum and a member list: the later rules then know more. */
+    private Optional<Decision> startWithoutOwnQuorum() {
         return switch (found.kind()) {
-            case QUORUM -> {
-                ClusterView view = found.view().orElseThrow();
-                yield Leaving.decideIfAtRisk(view, observation, policy).orElseGet(() -> decideWithQuorum(view));
-            }
-            case NO_QUORUM -> decideWithoutQuorum(found.view().orElseThrow());
-            case NO_RELIABLE_LIST -> waitForReliableList(found.ids().get(0));
-            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> decideForSeveralClusters(found);
-            case NOTHING ->
-                observation.dataDirectory().holdsData()
-                        ? startWithOwnData("no other etcd answers")
-                        : Forming.decide(observation, policy);
+            case QUORUM ->
+                observation
+                        .dataDirectory()
+                        .cluster()
+                        .filter(ofData -> !found.ids().contains(ofData))
+                        .map(other -> startWithOwnData("this group runs cluster "
+                                + found.ids().get(0)
+                                + ", but the data belongs to another cluster that is not known to be replaced"));
+            case NO_QUORUM -> Optional.of(startWithOwnData("its cluster has no quorum until more members start"));
+            case NO_RELIABLE_LIST -> Optional.of(startWithOwnData("no reliable member list was found"));
+            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
+            case NOTHING -> Optional.of(startWithOwnData("no other etcd answers"));
         };
     }
 
-    private Decision decideWithQuorum(ClusterView view) {
-        Optional<Member> own = Self.in(view, observation);
-        if (own.isEmpty()) {
-            Optional<ClusterId> ofData = observation.dataDirectory().cluster();
-            return ofData.isPresent() && !ofData.get().equals(view.id())
-                    ? startWithOwnData("this group runs cluster " + view.id()
-                            + ", but the data belongs to another cluster that is not known to be replaced")
-                    : Joining.decide(view, observation, policy);
-        }
-        if (!own.get().started() && !observation.dataDirectory().isOf(own.get())) {
-            return startAsAddedMember(own.get(), view);
-        }
-        return observation.dataDirectory().isEmpty()
-                ? replaceLostDisk(own.get(), view)
-                : continueAsMember(own.get(), view);
+    /** The old file may say `new`, and members that lost their data could form a second cluster with it. */
+    private Optional<Decision> startWithUnseenData() {
+        boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
+        String why = "this node is a member of a cluster that has no quorum until more members start";
+        return listed.filter(it -> mayHoldData && !it.hasQuorum && !isAdded(it))
+                .map(it -> new WritePeersFile(
+                        InitialClusters.toJoin(it.view, observation),
+                        Rule.START_WITH_OWN_DATA.because(why, "listed as " + it.own.details())));
+    }
+
+    /** Whether the cluster has added this node, and its etcd can start for the first time. */
+    private boolean isAdded(Listed node) {
+        // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
+        return !node.own.started()
+                && !observation.dataDirectory().isOf(node.own)
+                && (node.hasQuorum || !Self.isElsewhere(node.own, observation));
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {
-        WritePeersFile file = fileOfMember(own, view);
-        return policy.periodic()
-                .filter(periodic -> observation.continuity().settled() && view.healthy(own))
-                .map(periodic -> new PeriodicRules(own, view, observation, policy, periodic).decide(file.content()))
-                .orElse(file);
-    }
-
-    private WritePeersFile fileOfMember(Member own, ClusterView view) {
         String why = observation.ownEtcdHangs()
                 ? "this node is a member of the cluster, but its etcd does not answer"
                 : "this node is a member of the cluster, so etcd continues with its data";
@@ -142,100 +185,21 @@ public final class Decider {
                 Rule.REPLACE_LOST_DISK.because(why, "etcd.data-dir is configured and contains no member"));
     }
 
-    private Decision startAsAddedMember(Member own, ClusterView view) {
-        return waitIfDataMayBeForeign(own, view).orElseGet(() -> writeFileToJoin(own, view));
-    }
-
-    /** Waits if the data may belong to another member: etcd would continue as that one and ignore the peers file. */
-    private Optional<Decision> waitIfDataMayBeForeign(Member own, ClusterView view) {
-        PeerState here = observation.peers().getOrDefault(observation.self().address(), new NotServing());
-        List<String> evidence = List.of("listed as " + own.details(), here.describe());
-        if (ClusterFinder.waitsFor(here).filter(id -> !id.equals(view.id())).isPresent()) {
-            String why = "the cluster lists this node, but the etcd that runs here belongs to another cluster";
-            return Optional.of(Wait.untilSafe(
-                    "etcd on this node to stop",
-                    "stop etcd on this node, rename the directory member in its data directory, and start it again",
-                    Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
-        }
-        boolean fileAndData = observation.continuity().settled()
-                && observation.dataDirectory().holdsData();
-        if (fileAndData && here instanceof NotServing) {
-            String why = "the peers file is in place, but etcd does not run; its data may belong to a removed"
-                    + " member or another cluster";
-            return Optional.of(Wait.untilSafe(
-                    "etcd to start on this node",
-                    "start etcd. If it keeps failing, rename the directory member in its data directory and start it again",
-                    Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
-        }
-        return Optional.empty();
-    }
-
-    private Decision writeFileToJoin(Member own, ClusterView view) {
-        if (!hasVersion(view)) {
-            String why = "etcd can only join a cluster that reports its version";
-            return Wait.untilSafe(
-                    "cluster " + view.id() + " to report its version",
-                    "start the other members that have its data. If you restore a snapshot, do so on one node only;"
-                            + " the others then join",
-                    Rule.START_AS_ADDED_MEMBER.because(why, "listed as " + own.details()));
-        }
-        return waitForOutdatedMember(own, view)
-                .orElseGet(() -> new WritePeersFile(
-                        InitialClusters.toJoin(view, observation),
-                        Rule.START_AS_ADDED_MEMBER.because(
-                                "the cluster has added this node, and its etcd has not started yet",
-                                "listed as " + own.details())));
-    }
-
-    private static boolean hasVersion(ClusterView view) {
-        return view.members().stream()
-                // etcd asks the other members at their peer URLs.
-                .filter(member -> !view.moved().contains(member.id()))
-                .map(view::stateOf)
-                .anyMatch(PeerState::reportsClusterVersion);
-    }
-
-    private Optional<Decision> waitForOutdatedMember(Member own, ClusterView view) {
-        return view.members().stream()
-                .filter(member -> view.stateOf(member).reportedMembers().stream()
-                        .anyMatch(other -> !other.id().equals(own.id()) && Self.isHere(other, observation)))
-                .findFirst()
-                .map(member -> Wait.forOthers(
-                        member + " to learn about this node",
-                        Rule.START_AS_ADDED_MEMBER.because(
-                                member + " still lists another member at this node's address, so etcd would start"
-                                        + " with the wrong id and stop",
-                                "listed as " + own.details(),
-                                Describe.member(member, view))));
-    }
-
     private Decision startWithOwnData(String why) {
         return OwnData.decide(why, observation, policy);
     }
 
-    private Decision decideWithoutQuorum(ClusterView view) {
-        if (observation.dataDirectory().holdsData()) {
-            return startWithOwnData("its cluster has no quorum until more members start");
-        }
-        Optional<Member> own = Self.in(view, observation);
-        // etcd refuses to join at another address than the list says, and only a quorum can correct the list.
-        if (own.isPresent() && !own.get().started() && !Self.isElsewhere(own.get(), observation)) {
-            return startAsAddedMember(own.get(), view);
-        }
-        boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
-        if (own.isPresent() && mayHoldData) {
-            // The old file may say `new`, and members that lost their data could form a second cluster with it.
-            String why = "this node is a member of a cluster that has no quorum until more members start";
-            return new WritePeersFile(
-                    InitialClusters.toJoin(view, observation),
-                    Rule.START_WITH_OWN_DATA.because(
-                            why, "listed as " + own.get().details()));
-        }
-        return waitForQuorum(view, own);
+    private Optional<Decision> waitForQuorum() {
+        return switch (found.kind()) {
+            case QUORUM, NOTHING -> Optional.empty();
+            case NO_QUORUM -> found.view().map(this::waitForMissingMembers);
+            case NO_RELIABLE_LIST -> Optional.of(waitForReliableList(found.ids().get(0)));
+            case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
+        };
     }
 
-    private Decision waitForQuorum(ClusterView view, Optional<Member> own) {
-        boolean unseenData = own.isPresent() && observation.dataDirectory().isUnknown();
+    private Decision waitForMissingMembers(ClusterView view) {
+        boolean unseenData = listed.isPresent() && observation.dataDirectory().isUnknown();
         String fix =
                 "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"
                         + (unseenData ? ". If this node has its data, set etcd.data-dir to its directory" : "");
@@ -244,10 +208,7 @@ public final class Decider {
                 "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, Describe.members(view)));
     }
 
-    private Decision waitForReliableList(ClusterId cluster) {
-        if (observation.dataDirectory().holdsData()) {
-            return startWithOwnData("no reliable member list was found");
-        }
+    private static Decision waitForReliableList(ClusterId cluster) {
         return Wait.untilSafe(
                 "a reliable member list: the leader's, or one that a majority of the members agrees on",
                 "check the network between this node and the other members",
@@ -255,7 +216,7 @@ public final class Decider {
                         "cluster " + cluster + " serves, but its leader does not answer this node"));
     }
 
-    private Decision decideForSeveralClusters(FoundClusters found) {
+    private Decision decideForSeveralClusters() {
         boolean starts =
                 policy.role() == Role.MEMBER && !observation.continuity().settled();
         if (starts && observation.dataDirectory().holdsData()) {
@@ -267,9 +228,9 @@ public final class Decider {
         return found.serves() ? new Refuse(fix, reason) : Wait.untilSafe("one cluster with quorum", fix, reason);
     }
 
-    private Decision followMembers(FoundClusters found) {
+    private Decision followMembers() {
         if (found.isSeveral()) {
-            return decideForSeveralClusters(found);
+            return decideForSeveralClusters();
         }
         String group = observation.group().name();
         if (found.withQuorum().isEmpty()) {

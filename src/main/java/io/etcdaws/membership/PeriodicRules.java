@@ -24,7 +24,7 @@ final class PeriodicRules {
     private final Learners learners;
     private final Turn turn;
 
-    PeriodicRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
+    private PeriodicRules(Member own, ClusterView view, Observation observation, Policy policy, Periodic periodic) {
         this.own = own;
         this.view = view;
         this.observation = observation;
@@ -33,20 +33,14 @@ final class PeriodicRules {
         this.turn = new Turn(own, view, observation, periodic);
     }
 
-    /** The file is the peers file for the next start of etcd. */
-    Decision decide(InitialCluster file) {
-        return tagGroup()
-                .or(this::completeLaunch)
-                .or(this::removeDeadMember)
-                .or(this::promoteReadyLearner)
-                .or(this::removeStuckLearner)
-                .or(this::removeOutsideLearner)
-                .or(this::correctPeerUrl)
-                .or(this::waitForOthers)
-                .orElseGet(() -> keepMembers(file));
+    /** Empty unless periodic mode has settled and this node's member is healthy. */
+    static Optional<PeriodicRules> of(Member own, ClusterView view, Observation observation, Policy policy) {
+        return policy.periodic()
+                .filter(periodic -> observation.continuity().settled() && view.healthy(own))
+                .map(periodic -> new PeriodicRules(own, view, observation, policy, periodic));
     }
 
-    private Optional<Decision> tagGroup() {
+    Optional<Decision> tagGroup() {
         if (observation.continuity().tagRefused()) {
             return Optional.empty();
         }
@@ -81,7 +75,7 @@ final class PeriodicRules {
         return new WriteTag(tag, reason(Rule.TAG_GROUP, why));
     }
 
-    private Optional<Decision> completeLaunch() {
+    Optional<Decision> completeLaunch() {
         boolean held = observation.isExpected() && observation.waitsAt(Transition.LAUNCHING);
         return held && own.voter() && !observation.continuity().lifecycleHandled()
                 ? Optional.of(new CompleteLifecycle(
@@ -89,7 +83,7 @@ final class PeriodicRules {
                 : Optional.empty();
     }
 
-    private Optional<Decision> removeDeadMember() {
+    Optional<Decision> removeDeadMember() {
         for (Member member : view.members()) {
             Verdict verdict = Removal.judge(member, view, observation, policy);
             if (verdict.kind() == Verdict.Kind.REMOVE) {
@@ -101,7 +95,7 @@ final class PeriodicRules {
         return Optional.empty();
     }
 
-    private Optional<Decision> promoteReadyLearner() {
+    Optional<Decision> promoteReadyLearner() {
         return learners.ready().stream()
                 .filter(learner -> view.keepsQuorumWithHealthyLearner())
                 .findFirst()
@@ -110,9 +104,9 @@ final class PeriodicRules {
                         reason(Rule.PROMOTE_LEARNER, learner + " is up to date with the leader")));
     }
 
-    private Optional<Decision> removeStuckLearner() {
+    Optional<Decision> removeStuckLearner() {
         return removeFirstOf(
-                learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time");
+                learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time").or(this::removeOutsideLearner);
     }
 
     private Optional<Decision> removeOutsideLearner() {
@@ -129,7 +123,7 @@ final class PeriodicRules {
                 .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
     }
 
-    private Optional<Decision> correctPeerUrl() {
+    Optional<Decision> correctPeerUrl() {
         return view.voters().stream()
                 .filter(Member::started)
                 .flatMap(voter -> newAddressOf(voter).stream()
@@ -169,7 +163,7 @@ final class PeriodicRules {
     }
 
     /** Waits for the remaining steps until members and group match. */
-    private Optional<Decision> waitForOthers() {
+    Optional<Decision> waitForOthers() {
         List<String> time = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (Member member : view.members()) {
@@ -199,11 +193,11 @@ final class PeriodicRules {
         return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
     }
 
-    private Decision keepMembers(InitialCluster file) {
+    Decision keepMembers() {
         String why = view.voters().size() == 1
                 ? "the only voter is healthy and matches the group"
                 : "all " + view.voters().size() + " voters are healthy and match the group";
-        return new Converged(file, reason(Rule.NO_CHANGE_NEEDED, why));
+        return new Converged(InitialClusters.toFormAgain(view, observation, policy), reason(Rule.NO_CHANGE_NEEDED, why));
     }
 
     private Reason reason(Rule rule, String why) {

@@ -3,7 +3,7 @@ package io.etcdaws.membership;
 import java.util.List;
 import java.util.Locale;
 
-/** The rules, in the order in which they are evaluated. docs/rules.md explains them. Logs, plans, the status and metrics show their names. */
+/** The rules. {@link Decider} evaluates them in this order, and docs/rules.md explains them. Logs, plans, the status and metrics show their names. */
 public enum Rule {
     IDENTIFY_NODE,
     FOLLOW_MEMBERS,
