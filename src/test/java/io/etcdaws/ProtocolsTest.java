@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -17,28 +15,37 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.junit.jupiter.api.Test;
 
 /** Checks that each actor handles every message of its protocol. The compiler cannot check a table of handlers. */
 class ProtocolsTest {
     private static final Pattern HANDLER = Pattern.compile("\\.onMessage(?:Equals)?\\((\\w+)\\.class,");
 
-    private static final List<Class<?>> ACTORS = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS).importPackages("io.etcdaws").stream()
-                    .filter(type -> type.isAssignableTo(AbstractBehavior.class))
-                    .map(JavaClass::reflect)
-                    .collect(Collectors.toList());
+    private static final Pattern ACTOR = Pattern.compile("extends\\s+AbstractBehavior<");
+    private static final Path SOURCES = Path.of("src/main/java");
 
     @Test
-    void everyPermittedMessageHasAHandler() throws IOException {
-        assertTrue(ACTORS.size() >= 7, () -> "only " + ACTORS);
-        for (Class<?> actor : ACTORS) {
-            String source =
-                    Files.readString(Path.of("src/main/java", actor.getName().replace('.', '/') + ".java"));
+    void everyPermittedMessageHasAHandler() throws IOException, ClassNotFoundException {
+        List<Path> actors = actors();
+        assertTrue(actors.size() >= 7, () -> "only " + actors);
+        for (Path file : actors) {
+            String source = Files.readString(file);
+            Class<?> actor = Class.forName(SOURCES.relativize(file).toString().replace(".java", "").replace('/', '.'));
             Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
             assertEquals(permitted(actor), handled.collect(Collectors.toSet()), actor.getSimpleName());
         }
+    }
+
+    private static List<Path> actors() throws IOException {
+        List<Path> actors = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (ACTOR.matcher(Files.readString(file)).find()) {
+                    actors.add(file);
+                }
+            }
+        }
+        return actors;
     }
 
     private static Set<String> permitted(Class<?> actor) {
