@@ -3,7 +3,9 @@ package io.etcdaws.membership;
 import static io.etcdaws.membership.Decisions.assertDecides;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.membership.MembershipChange.Promote;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -132,5 +134,40 @@ class LearnersTest {
             String nodes, String idle, String rule, String decided, String reason) {
         Scene running = Scene.running("a", nodes.split("; "));
         assertDecides(rule, decided, reason, running.set("learners-idle", idle));
+    }
+
+    /** Learner e is healthy. Periodic mode, a joining node and the last check before the change must agree. */
+    @ParameterizedTest
+    @CsvSource({
+        // The healthy voters are a quorum.
+        "1, 1, true",
+        "2, 2, true",
+        "3, 2, true",
+        "4, 3, true",
+        // They are a quorum with the learner's vote.
+        "2, 1, true",
+        "4, 2, true",
+        // Even with it, they are at most half of the voters.
+        "3, 1, false",
+        "4, 1, false"
+    })
+    void aHealthyLearnersVoteNeverCostsAQuorum(int voters, int healthy, boolean promoted) {
+        Scene leader = withLearner(Scene.running("a"), voters, healthy);
+        Scene joiner = withLearner(Scene.of("f"), voters, healthy).nodes("f not-serving");
+        String expected = promoted ? "promote e" : "wait for others";
+
+        assertDecides(expected, leader);
+        assertDecides(expected, joiner.set("join-as", "learner"));
+        QuorumCheck lastCheck = new QuorumCheck(new Promote(Lines.member("e learner")), leader.view());
+        List<PeerState> probed = List.copyOf(leader.observation().peers().values());
+        assertEquals(promoted, lastCheck.objection(probed).isEmpty());
+    }
+
+    private static Scene withLearner(Scene scene, int voters, int healthy) {
+        scene.nodes("a leader", "e learner");
+        for (int voter = 1; voter < voters; voter++) {
+            scene.nodes("abcd".charAt(voter) + (voter < healthy ? " voter" : " voter silent"));
+        }
+        return scene;
     }
 }

@@ -1,12 +1,9 @@
 package io.etcdaws.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.ClusterView;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,8 +18,9 @@ final class MutantsTest {
     private static final ClassLoader INSTRUMENTED = new GuardedLoader();
 
     /**
-     * Switches off the guard, and any redundant guard that {@link Mutant} names for it. Two guards are excluded: the
-     * next test explains one, and the other is etcd's own check.
+     * Switches off the guard, and any redundant guard that {@link Mutant} names for it. Two guards are excluded. One is
+     * etcd's own check. The other only fires if this node reaches fewer voters than the leader does, see {@code
+     * LearnersTest.aHealthyLearnersVoteNeverCostsAQuorum}.
      */
     @ParameterizedTest
     @EnumSource(
@@ -34,16 +32,5 @@ final class MutantsTest {
                 INSTRUMENTED.loadClass(Mutant.class.getName()).getMethod("findViolation", String.class, long.class);
 
         assertNotEquals("", find.invoke(null, guard.name(), SEEDS), "no seed fails without " + guard);
-    }
-
-    /**
-     * Shows why no schedule needs the promotion guard: promoting a healthy learner never costs a cluster its quorum.
-     * The guard only fires if this node reaches fewer voters than the leader does.
-     */
-    @Test
-    void aHealthyLearnersVoteNeverCostsAQuorum() {
-        for (int voters = 1; voters < 100; voters++) {
-            assertTrue(ClusterView.quorumOf(voters) + 1 >= ClusterView.quorumOf(voters + 1));
-        }
     }
 }
