@@ -98,13 +98,14 @@ class RetentionTest {
             Instant now,
             Duration within,
             Function<SnapshotId, Object> period) {
+        Set<Instant> keptTimes = times(kept);
         ever.stream()
                 .filter(snapshot -> !snapshot.at().isBefore(now.minus(within)))
                 .collect(Collectors.groupingBy(
                         period, Collectors.mapping(SnapshotId::at, Collectors.maxBy(Instant::compareTo))))
                 .values()
                 .forEach(last ->
-                        assertTrue(times(kept).contains(last.orElseThrow()), () -> last + " is missing at " + now));
+                        assertTrue(keptTimes.contains(last.orElseThrow()), () -> last + " is missing at " + now));
     }
 
     private static LocalDate day(SnapshotId snapshot) {

@@ -2,17 +2,34 @@ package io.etcdaws.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. */
+/** Explores three nodes with up to two faults. {@code scripts/simulate --explore} allows more. A violation is thrown. */
 final class ExplorationTest {
     @Test
     void threeNodesFormOneClusterInAnyOrder() {
-        assertTrue(Exploration.ofForming(2).states() > 10_000);
+        assertReaches(1_000, Exploration.ofForming(1));
     }
 
     @Test
     void aMemberThatEndsIsReplacedInAnyOrder() {
-        assertTrue(Exploration.ofReplacing(2).states() > 10_000);
+        assertReaches(500, Exploration.ofReplacing(1));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void threeNodesFormOneClusterDespiteTwoFaults() {
+        assertReaches(10_000, Exploration.ofForming(2));
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aMemberThatEndsIsReplacedDespiteTwoFaults() {
+        assertReaches(10_000, Exploration.ofReplacing(2));
+    }
+
+    private static void assertReaches(int states, Exploration explored) {
+        assertTrue(explored.states() > states, explored::toString);
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.simulation.Plan.Option;
@@ -15,27 +16,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@Tag("exhaustive")
 @ExtendWith(QuietLog.class)
 final class SimulationTest {
-    private static final int SCHEDULES = Integer.getInteger("simulation.schedules", 5_000);
+    private static final int SEEDS_OF_EVERY_COMMIT = 300;
+    private static final int ALL_SEEDS = 5_000;
 
     @AutoClose
     private final VirtualActors actors = new VirtualActors();
 
     @Test
     void whateverHappensToTheGroupAllInvariantsHold() {
-        ParallelRun run = new ParallelRun(1, SCHEDULES, seed -> Plan.of(seed, 1, 7));
+        assertSeedsHold(1, SEEDS_OF_EVERY_COMMIT);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void allInvariantsHoldInThousandsOfOtherSchedules() {
+        assertSeedsHold(SEEDS_OF_EVERY_COMMIT + 1, ALL_SEEDS);
+    }
+
+    private static void assertSeedsHold(int first, int last) {
+        int schedules = last - first + 1;
+        ParallelRun run = new ParallelRun(first, schedules, seed -> Plan.of(seed, 1, 7));
 
         assertEquals(Map.of(), run.failed, "run scripts/simulate --nodes 1..7 --seed with one of these");
-        assertEquals(SCHEDULES, run.coverage.schedules.sum());
-        assertTrue(run.coverage.rechecks.sum() > SCHEDULES, "too few probes ask only for the status");
+        assertEquals(schedules, run.coverage.schedules.sum());
+        assertTrue(run.coverage.rechecks.sum() > schedules, "too few probes ask only for the status");
     }
 
     @Test
     void theSameSeedIsTheSameSchedule() {
         for (long seed = 1; seed <= 5; seed++) {
-            assertEquals(transcript(seed), transcript(seed));
+            List<String> first = transcript(seed);
+            assertEquals(first, transcript(seed));
+            assertNotEquals(List.of(), first);
         }
     }
 
