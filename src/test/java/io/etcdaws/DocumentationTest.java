@@ -1,22 +1,26 @@
 package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.typesafe.config.ConfigFactory;
+import io.etcdaws.etcd.Credentials.Expiry;
 import io.etcdaws.management.Metrics;
+import io.etcdaws.membership.Backups;
 import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Rule;
+import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,21 +33,33 @@ class DocumentationTest {
     private static final Pattern VARIABLE = Pattern.compile("`(ETCD_AWS_\\w+)`");
 
     @Test
-    void explainsEveryMetricConditionAndExitCode() throws IOException {
-        String documentation = read("*.md");
-        Stream<String> metrics = found(METRIC, new Metrics(InstantSource.system(), "1").text(true, true));
-        Stream<String> conditions =
-                Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`");
-        Stream<String> exitCodes = Stream.of(ExitCode.values()).map(code -> "| " + code.code() + " |");
+    void explainsEveryMetric() throws IOException {
+        // A metric without a value is not shown.
+        Metrics metrics = new Metrics(InstantSource.system(), "1");
+        Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
+        metrics.awsCall("DescribeInstances", "ok");
+        metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
+        metrics.backups(Backups.after(Samples.T0, Duration.ofHours(1), "s3://b", newest, Optional.empty(), Optional.empty()));
 
-        assertEquals(
-                List.of(),
-                Stream.of(metrics, conditions, exitCodes)
-                        .flatMap(texts -> texts)
-                        .filter(text -> !documentation.contains(text))
-                        .toList());
+        assertExplained("operations.md", found(METRIC, metrics.text(true, true)).map(name -> "`" + name + "[`{]"));
     }
 
+    @Test
+    void explainsEveryCondition() throws IOException {
+        assertExplained("alerts.md", Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
+    }
+
+    @Test
+    void explainsEveryExitCode() throws IOException {
+        assertExplained("operations.md", Stream.of(ExitCode.values()).map(code -> "(?m)^\\| " + code.code() + " \\|"));
+    }
+
+    private static void assertExplained(String page, Stream<String> patterns) throws IOException {
+        String text = read(page);
+        assertEquals(List.of(), patterns.filter(it -> !Pattern.compile(it).matcher(text).find()).toList(), page);
+    }
+
+    /** {@code Decider} evaluates the rules in the order of the enum. */
     @Test
     void explainsTheRulesInTheirOrder() throws IOException {
         assertEquals(
@@ -64,17 +80,13 @@ class DocumentationTest {
                         .toList());
     }
 
-    private static String read(String pages) throws IOException {
-        StringBuilder text = new StringBuilder();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("docs"), pages)) {
-            for (Path file : files) {
-                text.append(Files.readString(file));
-            }
-        }
-        return text.toString();
+    private static String read(String page) throws IOException {
+        return Files.readString(Path.of("docs", page));
     }
 
     private static Stream<String> found(Pattern pattern, String text) {
-        return pattern.matcher(text).results().map((MatchResult match) -> match.group(1));
+        List<String> found = pattern.matcher(text).results().map(match -> match.group(1)).toList();
+        assertFalse(found.isEmpty(), "nothing matches " + pattern);
+        return found.stream();
     }
 }

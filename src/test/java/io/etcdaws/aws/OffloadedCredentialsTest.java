@@ -5,7 +5,6 @@ import static java.time.temporal.ChronoUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.aws.AwsFailure.Kind;
@@ -31,7 +30,7 @@ class OffloadedCredentialsTest extends HttpFixture {
                 "AWS_WEB_IDENTITY_TOKEN_FILE",
                 "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI",
                 "AWS_CONTAINER_CREDENTIALS_FULL_URI")) {
-            assumeTrue(System.getenv(variable) == null, variable + " is set here");
+            assertTrue(System.getenv(variable) == null, "unset " + variable + "; Maven does that for its tests");
         }
         setProperty("aws.profile", "no-such-profile");
         setProperty("aws.ec2MetadataServiceEndpoint", server.url());

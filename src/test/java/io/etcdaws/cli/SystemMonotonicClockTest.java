@@ -29,6 +29,8 @@ final class SystemMonotonicClockTest {
     void startsWithTheTimeOfTheSystem() {
         Instant before = Instant.now();
 
-        assertFalse(SystemMonotonicClock.start().instant().isBefore(before));
+        Instant started = SystemMonotonicClock.start().instant();
+        assertFalse(started.isBefore(before));
+        assertFalse(started.isAfter(Instant.now().plusSeconds(1)));
     }
 }

@@ -92,6 +92,8 @@ class MembershipChangerTest {
         time.expectNoMessageFor(LONGEST.minusMillis(1), caller);
         time.timePasses(Duration.ofMillis(1));
         assertInstanceOf(Refused.class, caller.receiveMessage());
+        etcd.gate.complete(true);
+        assertTrue(etcd.log.contains("10.0.0.1 unlock"));
         assertFalse(etcd.log.contains("10.0.0.1 remove m3"));
     }
 

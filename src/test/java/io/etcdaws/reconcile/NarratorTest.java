@@ -81,16 +81,21 @@ class NarratorTest {
 
     @Test
     void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
-        for (String error : List.of("no route to host", "timed out")) {
-            logged.list.clear();
-            narrator.logObservation(Samples.observation(
-                    T0,
-                    Samples.SELF,
-                    Samples.group(Samples.instance(2)),
-                    DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
-                    Map.of(Samples.address(2), new PeerState.Silent(error))));
-        }
+        observeSilentPeer("no route to host");
+        assertEquals(1, logged.list.stream().filter(line -> line.getFormattedMessage().contains("no route to host")).count());
+
+        logged.list.clear();
+        observeSilentPeer("timed out");
         assertLogged();
+    }
+
+    private void observeSilentPeer(String error) {
+        narrator.logObservation(Samples.observation(
+                T0,
+                Samples.SELF,
+                Samples.group(Samples.instance(2)),
+                DataDirectory.of(Samples.A.id(), Samples.CLUSTER),
+                Map.of(Samples.address(2), new PeerState.Silent(error))));
     }
 
     @Test

@@ -18,10 +18,12 @@ import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.GroupSource.Instances;
+import io.etcdaws.membership.Address;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.PeerState.Silent;
 import io.etcdaws.membership.PeersFileState;
@@ -122,6 +124,8 @@ class ObserverTest extends ReconcilerFixture {
     void aFailedProbeDoesNotProveAbsence() {
         etcd.breaks = true;
         start(Mode.PLAN, PAIR);
-        observed().peers().values().forEach(state -> assertInstanceOf(Silent.class, state));
+        Map<Address, PeerState> peers = observed().peers();
+        assertEquals(2, peers.size());
+        peers.values().forEach(state -> assertInstanceOf(Silent.class, state));
     }
 }

@@ -199,6 +199,7 @@ class RestoreTest {
             try {
                 restore("latest", false);
                 killed = false;
+                assertTrue(call > 1, "no run was interrupted");
             } catch (FakeSite.Killed e) {
                 replace = site.tag.startsWith(FakeSite.RESTORED);
                 restore("latest", false);

@@ -2,6 +2,7 @@ package io.etcdaws.sandbox;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -15,6 +16,7 @@ class LoopbackNetworkTest {
         first.release();
         second.release();
         assertNotEquals(first.prefix(), second.prefix());
+        assertTrue(first.claim().isClosed());
     }
 
     @Test

@@ -133,6 +133,7 @@ class SnapshotKeeperTest {
 
         assertEquals(15, snapshots.list().size());
         assertEquals(3, drilled.size());
+        assertEquals(15, told.size());
         told.forEach(backups -> assertEquals(Optional.empty(), backups.condition()));
     }
 
