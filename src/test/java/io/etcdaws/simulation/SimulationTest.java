@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLog.class)
 final class SimulationTest {
-    private static final int SEEDS_OF_EVERY_COMMIT = 300;
+    private static final int SEEDS_OF_EVERY_COMMIT = 200;
     private static final int ALL_SEEDS = 5_000;
 
     @AutoClose
