@@ -56,7 +56,7 @@ public final class Decider {
             case LEAVE_CLUSTER -> Leaving.decideIfTerminating(found, observation, policy);
             case REFUSE_DATA_WITHOUT_LOG -> OwnData.refuseDataWithoutLog(observation.dataDirectory());
             case REFUSE_COPIED_DATA ->
-                OwnData.refuseCopiedData(observation).or(() -> OwnData.stopDuplicateMember(observation, policy));
+                OwnData.stopDuplicateMember(observation, policy).or(() -> OwnData.refuseCopiedData(observation));
             case SET_ASIDE_OLD_DATA -> OldData.decide(found, observation, policy);
             case SEVERAL_CLUSTERS ->
                 found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();

@@ -108,9 +108,7 @@ public final class Leaving {
         if (isNoMember(found) && !mayHoldData() && observation.ownEtcd() instanceof NotServing) {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
-        boolean mayStart =
-                OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty();
-        if (mayHoldData() && mayStart && !observation.continuity().settled()) {
+        if (mayHoldData() && !observation.continuity().settled() && mayStartData()) {
             return OwnData.decide("this instance is terminating, but a quorum may need its data", observation, policy);
         }
         String why = found.isSeveral()
@@ -135,6 +133,13 @@ public final class Leaving {
         };
     }
 
+    /** This rule comes before those that keep data from starting. */
+    private boolean mayStartData() {
+        return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
+                && OwnData.refuseCopiedData(observation).isEmpty()
+                && observation.dataDirectory().cluster().filter(this::wasReplaced).isEmpty();
+    }
+
     private boolean isCopy() {
         return observation.dataDirectory().copiedFrom(observation.self().id()).isPresent();
     }
@@ -147,7 +152,11 @@ public final class Leaving {
         if (own.isEmpty() || isCopy() || here instanceof PeerState.Forming) {
             return false;
         }
-        return !own.get().equals(view.id()) && observation.tag().stream().noneMatch(tag -> tag.replaces(own.get()));
+        return !own.get().equals(view.id()) && !wasReplaced(own.get());
+    }
+
+    private boolean wasReplaced(ClusterId cluster) {
+        return observation.tag().stream().anyMatch(tag -> tag.replaces(cluster));
     }
 
     private Decision leave(Member own, ClusterView view) {

@@ -5,6 +5,7 @@ import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.WritePeersFile;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Starts etcd with this node's own data (rule {@code start-with-own-data}).
@@ -114,11 +115,16 @@ public final class OwnData {
         boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
                 .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
                 .isPresent();
-        return SeenCluster.in(observation)
-                .filter(cluster -> cluster.hasQuorum() || !gone)
-                .map(SeenCluster::view)
-                .filter(view -> own.cluster().equals(view.id()))
-                .flatMap(view -> view.find(own.member()));
+        Optional<SeenCluster> seen = SeenCluster.in(observation).filter(it -> own.cluster().equals(it.view().id()));
+        if (seen.isPresent()) {
+            return seen.filter(cluster -> cluster.hasQuorum() || !gone).flatMap(cluster -> cluster.view().find(own.member()));
+        }
+        // No list is reliable, or another cluster runs in the group.
+        return new TreeMap<>(observation.peers()).values().stream()
+                .filter(peer -> !gone && peer.reportedCluster().equals(Optional.of(own.cluster())))
+                .flatMap(peer -> peer.reportedMembers().stream())
+                .filter(member -> member.id().equals(own.member()))
+                .findFirst();
     }
 
     private static Optional<Decision> refuseCopiedData(DataDirectory data, InstanceId self) {
