@@ -3,6 +3,8 @@ package io.etcdaws.membership;
 import io.etcdaws.membership.PeerState.Serving;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +39,8 @@ public record Observation(
     private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
 
     public Observation {
-        peers = Map.copyOf(peers);
+        // Keeps the order, so that a test can show that no decision depends on it.
+        peers = Collections.unmodifiableMap(new LinkedHashMap<>(peers));
         sightings = Map.copyOf(sightings);
     }
 

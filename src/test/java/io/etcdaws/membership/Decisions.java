@@ -17,13 +17,16 @@ import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Update;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the parts of a decision, and formats it for comparison. */
 public final class Decisions {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("(?<=[a-z])(?=[A-Z])");
+    private static final Map<Class<?>, String> IN_WORDS = new ConcurrentHashMap<>();
 
     private Decisions() {}
 
@@ -47,8 +50,12 @@ public final class Decisions {
         if (decision instanceof HoldLifecycle hold) {
             return "hold " + hold.transition().name().toLowerCase(Locale.ROOT);
         }
-        String name = decision.getClass().getSimpleName();
-        return BETWEEN_WORDS.matcher(name).replaceAll(" ").toLowerCase(Locale.ROOT);
+        return inWords(decision.getClass());
+    }
+
+    /** The name of a class, such as {@code keep peers file}. */
+    static String inWords(Class<?> type) {
+        return IN_WORDS.computeIfAbsent(type, first -> BETWEEN_WORDS.matcher(type.getSimpleName()).replaceAll(" ").toLowerCase(Locale.ROOT));
     }
 
     /** The content of the peers file, if the decision has any. */

@@ -8,6 +8,7 @@ import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.KeepPeersFile;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.SetAside;
+import io.etcdaws.membership.Decision.StopEtcd;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
@@ -38,6 +39,11 @@ import java.util.stream.Stream;
 final class Invariants {
     private static final Set<Rule> AFTER_TAGGING = EnumSet.range(Rule.REMOVE_DEAD_MEMBER, Rule.NO_CHANGE_NEEDED);
     private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
+
+    /** {@link DiskInvariants} checks them. */
+    private static final Set<Rule> OF_DISKS =
+            Set.of(Rule.RESTORE_SNAPSHOT, Rule.REFUSE_DATA_WITHOUT_LOG, Rule.REFUSE_COPIED_DATA, Rule.SET_ASIDE_OLD_DATA);
+
     private static final Set<Rule> PERIODIC_ONLY = Set.of(
             Rule.LEAVE_CLUSTER,
             Rule.ENTER_WARM_POOL,
@@ -91,6 +97,7 @@ final class Invariants {
         all.checkModes();
         all.checkWaits();
         all.checkDeterminism();
+        all.broken.addAll(DiskInvariants.brokenBy(decision, world));
         return all.broken;
     }
 
@@ -206,8 +213,8 @@ final class Invariants {
         if (!periodic || !known.settled() || !serves || leaves()) {
             return;
         }
-        if (decision instanceof WriteTag) {
-            boolean takesOver = !isTagged() && world.isTurnOf(own.get(), world.firstLeader(), known.untaggedSince());
+        if (decision instanceof WriteTag && rule != Rule.RESTORE_SNAPSHOT) {
+            boolean takesOver = !hasServed() && world.isTurnOf(own.get(), world.firstLeader(), known.untaggedSince());
             require("expected nodes tag the group in turn", isExpected() && (leads() || takesOver));
         }
         if (decision instanceof ChangeMembership made) {
@@ -230,7 +237,8 @@ final class Invariants {
         if (isTerminating() && !startsOwnData()) {
             boolean joins =
                     Decisions.content(decision).isPresent() || made(Add.class).isPresent();
-            require("a terminating node only leaves", rule == Rule.LEAVE_CLUSTER && !joins);
+            boolean restores = seen.group().clusterTag().flatMap(ClusterTag::restore).isPresent() && OF_DISKS.contains(rule);
+            require("a terminating node only leaves", (rule == Rule.LEAVE_CLUSTER || restores) && !joins);
         }
         if (decision instanceof TransferLeadership transfer) {
             Member next = transfer.to();
@@ -253,9 +261,17 @@ final class Invariants {
             boolean warm = lifecycle.equals("Warmed:Pending:Wait") && !hasData;
             require("only a healthy voter or a new warm instance completes its launch", ready || warm);
         } else if (decision instanceof CompleteLifecycle) {
-            boolean mustLeaveFirst = own.isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
+            boolean mustLeaveFirst = own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
             require("a member leaves before it completes its termination", atTerminateHook && !mustLeaveFirst);
         }
+    }
+
+    /** The data says who this node is, unless its member serves on another instance. */
+    private boolean hasNoOtherIds(Member member) {
+        return seen.dataDirectory().identity().stream()
+                .allMatch(ids -> ids.member().equals(member.id())
+                        && world.withQuorum.contains(ids.cluster())
+                        && world.answersElsewhere(ids).findAny().isEmpty());
     }
 
     private void checkTag() {
@@ -264,11 +280,11 @@ final class Invariants {
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
             require("the leader's node tags the group first", !firstLeader);
         }
-        if (decision instanceof WriteTag write && !replacesGivenUpCluster()) {
+        if (decision instanceof WriteTag write && !replacesGivenUpCluster() && rule != Rule.RESTORE_SNAPSHOT) {
             ClusterId named = ClusterId.parseHex(write.tag().cluster());
             require("a tag names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
             boolean forced = policy.givenUp().isPresent() && world.allVotersAreHealthy();
-            require("a tag is overwritten only if the operator wants that", !isTagged() || forced);
+            require("a tag is overwritten only if the operator wants that", !hasServed() || forced);
         }
     }
 
@@ -306,7 +322,7 @@ final class Invariants {
         if (!world.peers(PeerState.MemberWithData.class).isEmpty()) {
             return own.isPresent();
         }
-        if (hasData || (isTagged() && policy.givenUp().isEmpty())) {
+        if (hasData || (hasServed() && policy.givenUp().isEmpty())) {
             return false;
         }
         List<PeerState.Forming> forming = world.peers(PeerState.Forming.class);
@@ -324,8 +340,8 @@ final class Invariants {
     }
 
     private void checkForming() {
-        if (forms(decision) && !policy.givenUp().equals(Optional.of("c1"))) {
-            Decision otherwise = Decider.decide(world.havingSeen(new ClusterId(0xc1)), policy);
+        if (forms(decision)) {
+            Decision otherwise = Decider.decide(world.havingSeen(new ClusterId(0xc7)), policy);
             require("a node that has seen a cluster forms no other", !forms(otherwise));
         }
         if (forms(decision) && world.peers(PeerState.Forming.class).isEmpty()) {
@@ -334,7 +350,7 @@ final class Invariants {
                     .collect(Collectors.toSet());
             require("nodes that see the same group form the same list", group.equals(inFile(entry -> entry)));
         }
-        if (world.withQuorum.size() > 1 && !startsOwnData()) {
+        if (world.withQuorum.size() > 1 && !startsOwnData() && !OF_DISKS.contains(rule)) {
             boolean stays = isScaledToZero() || decision instanceof HoldLifecycle || waits(decision, Until.SAFE);
             require("two clusters with quorum need an operator", isTerminating() ? stays : decision instanceof Refuse);
         }
@@ -348,7 +364,7 @@ final class Invariants {
         require(
                 "only a proxy writes a proxy file, and it does nothing else",
                 proxy ? proxyFile || passive : !proxyFile);
-        if (!periodic && !(decision instanceof SetAside) && !replacesGivenUpCluster()) {
+        if (!periodic && !OF_DISKS.contains(rule) && !replacesGivenUpCluster()) {
             boolean starts = decision instanceof WritePeersFile || decision instanceof KeepPeersFile;
             boolean oneShot = starts || passive || decision instanceof ChangeMembership;
             require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));
@@ -363,9 +379,12 @@ final class Invariants {
         if (decision instanceof CompleteLifecycle && rule == Rule.ENTER_WARM_POOL) {
             return !isExpected();
         }
-        Decision once = Decider.decide(seen, Scene.policy(policy.role(), policy.joinAs(), policy.givenUp(), false));
-        // It also joins differently: as a learner, and without promoting another.
-        return once.reason().rule() == Rule.JOIN_CLUSTER ? rule == Rule.JOIN_CLUSTER : once.equals(decision);
+        Decision once = Decider.decide(seen, world.oneShotPolicy());
+        // It joins as a learner and without promoting another. It stops etcd, and never moves data.
+        Rule ofOnce = once.reason().rule();
+        boolean actsDifferently = ofOnce == Rule.JOIN_CLUSTER || once instanceof SetAside || decision instanceof StopEtcd;
+        boolean stopsTwin = decision instanceof StopEtcd && rule == Rule.REFUSE_COPIED_DATA;
+        return stopsTwin || (actsDifferently ? rule == ofOnce : once.equals(decision));
     }
 
     private void checkWaits() {
@@ -410,13 +429,17 @@ final class Invariants {
         return decision instanceof Wait wait && wait.until() == until;
     }
 
+    /** A terminating node also starts data that it cannot see. */
     private boolean startsOwnData() {
-        return rule == Rule.START_WITH_OWN_DATA && hasData;
+        boolean unseen = isTerminating() && seen.dataDirectory().isUnknown() && seen.peersFilePresent();
+        return rule == Rule.START_WITH_OWN_DATA && (hasData || unseen);
     }
 
     private boolean replacesGivenUpCluster() {
+        Stream<String> byOtherNode = seen.group().clusterTag().filter(ClusterTag::forming).stream().flatMap(tag -> tag.replaced().stream());
         return decision instanceof WriteTag write
-                && policy.givenUp().filter(write.tag().replaced()::contains).isPresent();
+                && (policy.givenUp().filter(write.tag().replaced()::contains).isPresent()
+                        || (write.tag().forming() && byOtherNode.anyMatch(write.tag().replaced()::contains)));
     }
 
     private <T> Set<T> inFile(Function<Entry, T> part) {
@@ -458,6 +481,11 @@ final class Invariants {
 
     private boolean isTagged() {
         return seen.group().clusterTag().isPresent();
+    }
+
+    /** Whether the tag names a cluster that has had quorum. */
+    private boolean hasServed() {
+        return seen.group().clusterTag().filter(tag -> !tag.forming()).isPresent();
     }
 
     private boolean isScaledToZero() {

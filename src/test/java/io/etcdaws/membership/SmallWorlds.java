@@ -1,21 +1,7 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.Samples;
-import io.etcdaws.membership.PeerState.Api;
-import io.etcdaws.membership.PeerState.HoldsData;
-import io.etcdaws.membership.PeerState.NotServing;
-import io.etcdaws.membership.PeerState.Rejected;
-import io.etcdaws.membership.PeerState.Serving;
-import io.etcdaws.membership.PeerState.Silent;
-import io.etcdaws.membership.Policy.JoinAs;
-import io.etcdaws.membership.Policy.Role;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,14 +16,6 @@ import java.util.stream.Stream;
  * {@code A..C} is a range, and {@code *} means all values.
  */
 final class SmallWorlds {
-    private static final Instant NOW = Scene.NOW;
-    private static final ClusterId OTHER_CLUSTER = new ClusterId(0xc2);
-
-    /** This node is in the middle, so that other members have both lower and higher ids. */
-    private static final int SELF = 3;
-
-    private static final List<Integer> OTHERS = List.of(1, 2, 4, 5);
-
     /** The result of a probe. */
     enum Probe {
         LEADS,
@@ -54,7 +32,11 @@ final class SmallWorlds {
         /** A learner that is behind, and makes progress. */
         CATCHES_UP,
         /** A learner that is behind, and makes no progress. */
-        STUCK
+        STUCK,
+        /** A voter that is behind. */
+        LAGS,
+        /** It serves as this node's member. */
+        TWIN
     }
 
     /** How the cluster lists an instance. */
@@ -109,12 +91,44 @@ final class SmallWorlds {
         PROXY
     }
 
-    /** Whether the group's tag and this node's peers file exist. */
+    /** What is on this node's disk. Its own member is 3 of cluster c1. */
+    enum Disk {
+        /** Data whose ids cannot be read. */
+        UNREAD,
+        EMPTY,
+        UNKNOWN,
+        OWN,
+        WITHOUT_LOG,
+        /** The data of a member that no list contains. */
+        REMOVED,
+        OF_OTHER_CLUSTER,
+        /** The data of member 1, with a note that names its instance. */
+        NOTED_COPY,
+        COPY_OF_1,
+        COPY_OF_2
+    }
+
+    /** Whether the group's tag and this node's peers file exist. From {@link #BOTH} on, both do, and the tag differs. */
     enum Written {
-        NOTHING,
-        FILE,
-        TAG,
-        BOTH
+        NOTHING(""),
+        FILE(""),
+        TAG("c1"),
+        BOTH("c1"),
+        REPLACES_OTHER("c1 replaces c2"),
+        REPLACED("c2 replaces c1"),
+        /** The successor is the cluster that {@link Probe#FORMS_WITH_US} forms. */
+        SUCCESSOR_FORMS("forming SUCCESSOR replaces c1"),
+        RESTORING_HERE("restoring c9 on i-00000003 replaces c1"),
+        RESTORING("restoring c9 on i-00000001 replaces c1"),
+        REPLACING("replacing c9 on i-00000001 replaces c1"),
+        CONFIRMED("replacing c9 on i-00000001 fenced i-00000003 replaces c1"),
+        RESTORED("restoring c1 on i-00000001 fenced i-00000003 replaces c2");
+
+        final String tag;
+
+        Written(String tag) {
+            this.tag = tag;
+        }
     }
 
     /** The program's mode and its memory of earlier rounds. */
@@ -138,13 +152,12 @@ final class SmallWorlds {
         GROUP_LOSS
     }
 
-    private record Peer(Probe probe, Listed listed, Ec2 ec2, Place place) {}
+    record Peer(Probe probe, Listed listed, Ec2 ec2, Place place) {}
 
     /** This node. */
-    private record Own(Peer peer, DataDirectory data, Mode mode, Setup setup, Written written) {
+    record Own(Peer peer, Disk disk, Mode mode, Setup setup, Written written) {
         Optional<String> tag() {
-            boolean tagged = written == Written.TAG || written == Written.BOTH;
-            return tagged ? Optional.of(mode == Mode.MISTAGGED ? "c9" : "c1") : Optional.empty();
+            return written.tag.isEmpty() ? Optional.empty() : Optional.of(mode == Mode.MISTAGGED ? "c9" : written.tag);
         }
     }
 
@@ -152,7 +165,7 @@ final class SmallWorlds {
 
     /** Checks every world and returns their number. */
     static long each(Consumer<World> check) {
-        return eachOfOneShotMode(check) + eachOfPeriodicMode(check);
+        return eachOfOneShotMode(check) + eachOfPeriodicMode(check) + eachDiskAndTag(check) + eachOfDefragmenting(check);
     }
 
     private static long eachOfOneShotMode(Consumer<World> check) {
@@ -172,9 +185,9 @@ final class SmallWorlds {
                 HOLDS_DATA                      | VOTER         | RUNNING            | IN_SERVICE
                 NOT_SERVING                     | NOT           | RUNNING            | IN_SERVICE
                 """);
-        String anyData = " | HOLDS_DATA EMPTY UNKNOWN";
+        String anyData = " | UNREAD EMPTY UNKNOWN";
         List<Own> ofOne =
-                own("LEADS..REJECTED | NOT..FOREIGN" + anyData, "ONCE UNSTABLE | IN_SERVICE..OUTSIDE | * | *");
+                own("LEADS..REJECTED | NOT..FOREIGN" + anyData, "ONCE UNSTABLE | IN_SERVICE..OUTSIDE | * | NOTHING..BOTH");
         List<Own> ofTwo = own("NOT_SERVING | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING");
         List<Own> ofThree = own("NOT_SERVING SERVES | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING BOTH");
         List<Own> ofMore = own("NOT_SERVING | NOT VOTER UNNAMED" + anyData, "ONCE | IN_SERVICE | AUTO | NOTHING");
@@ -205,9 +218,9 @@ final class SmallWorlds {
                 .filter(peer -> peer.probe != Probe.REJECTED && peer.probe != Probe.NO_QUORUM)
                 .toList();
         List<Own> upToThree = own("""
-                LEADS SERVES  | VOTER        | HOLDS_DATA UNKNOWN
-                LEARNER STUCK | LEARNER      | HOLDS_DATA UNKNOWN
-                NOT_SERVING   | NOT..UNNAMED | HOLDS_DATA EMPTY
+                LEADS SERVES  | VOTER        | UNREAD UNKNOWN
+                LEARNER STUCK | LEARNER      | UNREAD UNKNOWN
+                NOT_SERVING   | NOT..UNNAMED | UNREAD EMPTY
                 """, """
                 STARTING            | IN_SERVICE WARMING                           | AUTO LEARNER | TAG
                 INTERRUPTED         | IN_SERVICE                                   | AUTO         | TAG
@@ -218,8 +231,8 @@ final class SmallWorlds {
                 AT_RISK..GROUP_LOSS | IN_SERVICE                                   | AUTO         | BOTH
                 """);
         List<Own> ofMore = own("""
-                LEADS SERVES | VOTER   | HOLDS_DATA
-                LEARNER      | LEARNER | HOLDS_DATA
+                LEADS SERVES | VOTER   | UNREAD
+                LEARNER      | LEARNER | UNREAD
                 """, """
                 STARTING                | IN_SERVICE | AUTO LEARNER | TAG
                 INTERRUPTED             | IN_SERVICE | AUTO         | TAG
@@ -234,6 +247,49 @@ final class SmallWorlds {
                 + worlds(5, few, ofMore, check);
     }
 
+    /** Copies, old data and restores. They depend on this node's disk and on the tag, so three nodes are enough. */
+    private static long eachDiskAndTag(Consumer<World> check) {
+        List<Peer> all = peers("""
+                LEADS..NO_QUORUM HOLDS_DATA NOT_SERVING SILENT | VOTER | RUNNING    | IN_SERVICE
+                SILENT                                         | VOTER | TERMINATED | OUTSIDE
+                OTHER_CLUSTER FORMS_WITH_US NOT_SERVING        | NOT   | RUNNING    | IN_SERVICE
+                """);
+        String situations = """
+                ONCE STARTING..SETTLED | IN_SERVICE | AUTO | FILE BOTH..RESTORED
+                TERMINATING            | LEAVING    | AUTO | FILE BOTH..RESTORED
+                """;
+        List<Own> own = own("""
+                NOT_SERVING      | NOT VOTER | *
+                NOT_SERVING      | UNNAMED   | EMPTY OWN REMOVED
+                HOLDS_DATA       | VOTER     | UNREAD..OWN NOTED_COPY COPY_OF_1
+                SILENT           | VOTER     | EMPTY OWN REMOVED OF_OTHER_CLUSTER
+                LEADS..NO_QUORUM | VOTER     | UNREAD OWN
+                NO_QUORUM        | NOT       | OWN
+                OTHER_CLUSTER    | NOT       | OF_OTHER_CLUSTER
+                """, situations);
+        List<Peer> twins = peers("""
+                LEADS SERVES SILENT | VOTER | RUNNING | IN_SERVICE
+                TWIN                | NOT   | RUNNING | IN_SERVICE
+                """);
+        List<Own> besideTwin = own("NO_QUORUM HOLDS_DATA NOT_SERVING | VOTER | OWN", situations);
+        return worlds(1, all, own, check)
+                + worlds(2, all, own, check)
+                + worlds(3, all, own, check)
+                + worlds(4, twins, besideTwin, check);
+    }
+
+    private static long eachOfDefragmenting(Consumer<World> check) {
+        List<Peer> all = peers("""
+                SERVES NO_QUORUM NOT_SERVING..REJECTED LAGS | VOTER   | RUNNING | IN_SERVICE
+                LEARNER                                     | LEARNER | RUNNING | IN_SERVICE
+                NOT_SERVING                                 | NOT     | RUNNING | IN_SERVICE
+                """);
+        List<Own> leader = own("LEADS | VOTER | OWN", "SETTLED | IN_SERVICE | AUTO VOTER_OLD_ETCD | BOTH");
+        return IntStream.rangeClosed(1, 5)
+                .mapToLong(instances -> worlds(instances, all, leader, check))
+                .sum();
+    }
+
     private static List<Peer> peers(String table) {
         return combinations(table, Probe.class, Listed.class, Ec2.class, Place.class).stream()
                 .map(it -> new Peer((Probe) it.get(0), (Listed) it.get(1), (Ec2) it.get(2), (Place) it.get(3)))
@@ -243,16 +299,15 @@ final class SmallWorlds {
     /** The variants of this node: each state of its etcd in each situation. */
     private static List<Own> own(String etcdTable, String situationTable) {
         List<Own> variants = new ArrayList<>();
-        for (List<Object> etcd : combinations(etcdTable, Probe.class, Listed.class, DataDirectory.Content.class)) {
-            var data = new DataDirectory((DataDirectory.Content) etcd.get(2), Optional.empty(), Optional.empty());
+        for (List<Object> etcd : combinations(etcdTable, Probe.class, Listed.class, Disk.class)) {
             for (List<Object> it : combinations(situationTable, Mode.class, Place.class, Setup.class, Written.class)) {
                 Peer peer = new Peer((Probe) etcd.get(0), (Listed) etcd.get(1), Ec2.RUNNING, (Place) it.get(1));
-                variants.add(new Own(peer, data, (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
+                variants.add(new Own(peer, (Disk) etcd.get(2), (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
             }
         }
         // Forcing a new cluster only matters with a tag, and a proxy's own state hardly matters.
         variants.removeIf(own -> own.setup == Setup.FORCE && own.tag().isEmpty());
-        variants.removeIf(own -> own.setup == Setup.PROXY && (own.tag().isPresent() || own.data.isUnknown()));
+        variants.removeIf(own -> own.setup == Setup.PROXY && (own.tag().isPresent() || own.disk == Disk.UNKNOWN));
         return variants;
     }
 
@@ -291,7 +346,7 @@ final class SmallWorlds {
     private static long worlds(int instances, List<Peer> choices, List<Own> variants, Consumer<World> check) {
         List<List<Peer>> groups = choose(instances - 1, choices, List.of()).toList();
         groups.parallelStream()
-                .forEach(others -> variants.forEach(own -> check.accept(new Builder(own, others).build())));
+                .forEach(others -> variants.forEach(own -> check.accept(new WorldBuilder(own, others).build())));
         return (long) groups.size() * variants.size();
     }
 
@@ -302,207 +357,5 @@ final class SmallWorlds {
                 : IntStream.range(0, from.size())
                         .boxed()
                         .flatMap(at -> choose(more - 1, from.subList(at, from.size()), append(chosen, from.get(at))));
-    }
-
-    /** Builds one world. */
-    private static final class Builder {
-        private final Own own;
-        private final Map<Integer, Peer> nodes = new LinkedHashMap<>();
-        private final List<Member> members = new ArrayList<>();
-        private final List<Instance> instances = new ArrayList<>();
-        private final Map<MemberId, Sighting> sightings = new HashMap<>();
-        private final Map<MemberId, Instant> idleSince = new HashMap<>();
-        private final Map<Address, PeerState> probes = new HashMap<>();
-
-        Builder(Own own, List<Peer> others) {
-            this.own = own;
-            others.forEach(other -> nodes.put(OTHERS.get(nodes.size()), other));
-            nodes.put(SELF, own.peer);
-        }
-
-        World build() {
-            nodes.forEach(this::add);
-            ClusterId cluster = own.peer.listed == Listed.NEVER_STARTED ? bootstrapId(members) : Samples.CLUSTER;
-            nodes.forEach((number, peer) -> probes.put(address(number), state(number, peer.probe, cluster)));
-            int desired = switch (own.mode) {
-                case SCALED_TO_ZERO -> 0;
-                case AT_RISK, STILL_AT_RISK -> Math.max(1, nodes.size() - 1);
-                default -> nodes.size();
-            };
-            boolean stable = own.mode != Mode.UNSTABLE;
-            boolean periodic = stable && own.mode != Mode.ONCE;
-            boolean file = own.written == Written.FILE || own.written == Written.BOTH;
-            Observation seen = new Observation(
-                    NOW,
-                    new Node(id(SELF), address(SELF), "eu-central-1", "a"),
-                    new Group("etcd", desired, instances, own.tag().map(ClusterTag::parse)),
-                    NOW.minusSeconds(stable ? 60 : 6),
-                    stable ? NOW : NOW.minusSeconds(2),
-                    stable ? 6 : 2,
-                    own.data,
-                    file ? PeersFileState.CURRENT : PeersFileState.MISSING,
-                    probes,
-                    sightings,
-                    periodic ? continuity() : Samples.firstRound(Optional.empty()));
-            Setup setup = own.setup;
-            Policy policy = Scene.policy(
-                    setup == Setup.PROXY ? Role.PROXY : Role.MEMBER,
-                    setup == Setup.VOTER_OLD_ETCD
-                            ? JoinAs.VOTER
-                            : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO,
-                    setup == Setup.FORCE ? own.tag() : Optional.empty(),
-                    periodic);
-            return new World(seen, policy, membersWithQuorum(seen, cluster));
-        }
-
-        private void add(int number, Peer peer) {
-            if (peer.place != Place.OUTSIDE) {
-                instances.add(instance(number, peer.place));
-            }
-            if (peer.listed != Listed.NOT) {
-                members.add(member(number, peer.listed));
-                sightings.put(new MemberId(number), sighting(number, peer.ec2));
-            }
-            if (peer.listed == Listed.MOVED) {
-                probes.put(formerAddress(number), new Silent("no answer"));
-            }
-            if (number != SELF && peer.listed.learner() && peer.probe != Probe.CATCHES_UP) {
-                idleSince.put(new MemberId(number), NOW.minus(Duration.ofMinutes(10)));
-            }
-        }
-
-        private Continuity continuity() {
-            Optional<Notice> notice = switch (own.mode) {
-                case TERMINATING, SCALED_TO_ZERO -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
-                case INTERRUPTED -> Optional.of(new Notice(Notice.Kind.INTERRUPTED, "terminate"));
-                case AT_RISK, STILL_AT_RISK -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance"));
-                default -> Optional.empty();
-            };
-            Sighting unconfirmed = Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
-            return new Continuity(
-                    own.mode != Mode.STARTING && own.mode != Mode.INTERRUPTED,
-                    Optional.empty(),
-                    notice,
-                    NOW.minusSeconds(60),
-                    own.mode == Mode.GROUP_LOSS
-                            ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
-                            : Map.of(),
-                    idleSince,
-                    Optional.empty(),
-                    // Long enough for the first in rank to take over, and not for the second.
-                    own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
-                    false,
-                    false,
-                    own.mode == Mode.STILL_AT_RISK);
-        }
-
-        /** A cluster that answers at no address of the group is foreign. */
-        private List<Member> membersWithQuorum(Observation seen, ClusterId cluster) {
-            boolean foreign = !World.ownClusters(seen).contains(cluster);
-            List<Serving> healthy = World.healthyPeers(seen)
-                    .filter(peer -> !foreign || peer.cluster().equals(OTHER_CLUSTER))
-                    .toList();
-            boolean onlyTheOther =
-                    healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
-            return onlyTheOther ? healthy.get(0).members() : members;
-        }
-
-        private PeerState state(int number, Probe probe, ClusterId cluster) {
-            return switch (probe) {
-                case LEADS, SERVES, NO_QUORUM -> serving(number, probe, cluster, members, false);
-                case LEARNER, CATCHES_UP, STUCK -> serving(number, probe, cluster, List.of(), true);
-                case OTHER_CLUSTER ->
-                    serving(number, Probe.LEADS, OTHER_CLUSTER, List.of(member(number, Listed.VOTER)), false);
-                case HOLDS_DATA -> new HoldsData(cluster, members, "3.5.0");
-                case FORMS_WITH_US -> forming(nodes.keySet().stream());
-                case FORMS_WITHOUT_US -> forming(nodes.keySet().stream().filter(node -> node != SELF));
-                case NOT_SERVING -> new NotServing();
-                case SILENT -> new Silent("no answer");
-                case REJECTED -> new Rejected("certificate required");
-            };
-        }
-
-        private Serving serving(int number, Probe probe, ClusterId cluster, List<Member> list, boolean learner) {
-            MemberId self = new MemberId(number);
-            boolean healthy = probe != Probe.NO_QUORUM;
-            boolean old = own.setup == Setup.VOTER_OLD_ETCD;
-            return new Serving(
-                    cluster,
-                    self,
-                    list,
-                    healthy ? Optional.of(probe == Probe.LEADS ? self : Scene.LEADER_ELSEWHERE) : Optional.empty(),
-                    healthy,
-                    learner,
-                    old ? "3.3.27" : "3.5.16",
-                    old ? "3.3.0" : "3.5.0",
-                    2,
-                    probe == Probe.CATCHES_UP || probe == Probe.STUCK ? 10 : 50_000,
-                    Database.UNKNOWN,
-                    old ? Api.V2 : Api.V3);
-        }
-    }
-
-    private static Member member(int number, Listed listed) {
-        String name = switch (listed) {
-            case UNNAMED, UNNAMED_LEARNER -> "";
-            case FOREIGN, FOREIGN_LEARNER -> "etcd" + number;
-            default -> id(number).value();
-        };
-        boolean started = !name.isEmpty() && listed != Listed.NEVER_STARTED;
-        PeerUrl url = PeerUrl.of("http", listed == Listed.MOVED ? formerAddress(number) : address(number), 2380);
-        List<String> clientUrls = started ? List.of("http://" + url.host() + ":2379") : List.of();
-        return new Member(new MemberId(number), name, List.of(url), clientUrls, listed.learner());
-    }
-
-    private static Sighting sighting(int number, Ec2 ec2) {
-        Optional<InstanceId> instance = Optional.of(id(number));
-        Instant hourAgo = NOW.minus(Duration.ofHours(1));
-        return switch (ec2) {
-            case RUNNING -> new Sighting(instance, InstanceState.RUNNING, true, hourAgo, NOW, 99);
-            case TERMINATED -> Sighting.once(instance, InstanceState.TERMINATED, false, NOW);
-            // The first read is old enough, but the two reads are too close together.
-            case JUST_UNKNOWN ->
-                new Sighting(instance, InstanceState.NOT_FOUND, false, NOW.minusSeconds(12), NOW.minusSeconds(4), 2);
-            case UNKNOWN -> new Sighting(instance, InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
-            case STOPPED -> new Sighting(instance, InstanceState.STOPPED, true, hourAgo, NOW, 99);
-            case DETACHED -> new Sighting(instance, InstanceState.RUNNING, false, hourAgo, NOW, 99);
-            case JUST_NO_INSTANCE ->
-                new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, NOW.minusSeconds(30), NOW, 9);
-            case NO_INSTANCE -> new Sighting(Optional.empty(), InstanceState.NOT_FOUND, false, hourAgo, NOW, 99);
-        };
-    }
-
-    private static Instance instance(int number, Place place) {
-        String lifecycle = switch (place) {
-            case LAUNCHING -> "Pending:Wait";
-            case LEAVING -> "Terminating:Wait";
-            case WARM -> "Warmed:Running";
-            case WARMING -> "Warmed:Pending:Wait";
-            case IN_SERVICE, NO_ADDRESS, TERMINATED, OUTSIDE -> "InService";
-        };
-        InstanceState state = place == Place.TERMINATED ? InstanceState.TERMINATED : InstanceState.RUNNING;
-        Optional<Address> address = place == Place.NO_ADDRESS ? Optional.empty() : Optional.of(address(number));
-        return new Instance(id(number), Optional.of(new LifecycleState(lifecycle)), state, address, Set.of(), "a");
-    }
-
-    private static PeerState forming(Stream<Integer> numbers) {
-        List<Member> list = numbers.map(it -> member(it, Listed.NEVER_STARTED)).toList();
-        return new PeerState.Forming(bootstrapId(list), list);
-    }
-
-    private static ClusterId bootstrapId(List<Member> members) {
-        return BootstrapId.of(members.stream().map(Member::peerUrls).toList(), "etcd-cluster");
-    }
-
-    private static InstanceId id(int number) {
-        return new InstanceId("i-0000000" + number);
-    }
-
-    private static Address address(int number) {
-        return new Address("10.0.0." + number);
-    }
-
-    private static Address formerAddress(int number) {
-        return new Address("10.0.1." + number);
     }
 }

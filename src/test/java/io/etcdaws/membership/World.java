@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ final class World {
     private static final Set<String> NOT_EXPECTED = Set.of("Terminating:Wait", "Warmed:Running", "Warmed:Pending:Wait");
     private static final PeerState NOT_ASKED = new Rejected("not asked");
     private static final Duration LATER = Duration.ofMinutes(5);
+    private static final Map<Policy, Policy> ONE_SHOT = new ConcurrentHashMap<>();
 
     final Observation seen;
     final Policy policy;
@@ -33,7 +35,7 @@ final class World {
     final List<Member> voters;
     final List<Instance> expected;
 
-    /** The clusters with quorum that answer at an address of the group. Other clusters are foreign. */
+    /** The clusters with quorum that answer at an address of the group. Other clusters are foreign or replaced. */
     final Set<ClusterId> withQuorum;
 
     World(Observation seen, Policy policy, List<Member> members) {
@@ -51,7 +53,7 @@ final class World {
                 .collect(Collectors.toSet());
     }
 
-    /** The clusters that answer in the group or on this node. */
+    /** The clusters that answer in the group or on this node, and are not replaced for good. */
     static Set<ClusterId> ownClusters(Observation seen) {
         return clustersAt(
                 Stream.concat(addressesOfGroup(seen), Stream.of(seen.self().address())), seen);
@@ -66,8 +68,10 @@ final class World {
     }
 
     private static Set<ClusterId> clustersAt(Stream<Address> addresses, Observation seen) {
+        List<String> replaced = seen.group().clusterTag().filter(tag -> !tag.forming()).map(ClusterTag::replaced).orElse(List.of());
         return only(PeerState.MemberWithData.class, addresses.map(seen.peers()::get))
                 .map(PeerState.MemberWithData::cluster)
+                .filter(cluster -> !replaced.contains(cluster.toString()))
                 .collect(Collectors.toSet());
     }
 
@@ -128,6 +132,13 @@ final class World {
         return some.stream()
                 .filter(member -> healthyPeers(seen).anyMatch(peer -> servesAs(peer, member, cluster)))
                 .count();
+    }
+
+    /** The answers of this member at other addresses than this node's. */
+    Stream<Serving> answersElsewhere(DataDirectory.Identity ids) {
+        Stream<Address> others = seen.peers().keySet().stream().filter(address -> !address.equals(seen.self().address()));
+        return only(Serving.class, others.map(this::etcdAt))
+                .filter(peer -> peer.self().equals(ids.member()) && peer.cluster().equals(ids.cluster()));
     }
 
     Optional<MemberId> firstLeader() {
@@ -233,6 +244,11 @@ final class World {
         Overdue overdue = new Overdue(change, seen.now().minus(lasting));
         Continuity later = continuity(known.clusterSeen(), known.lost(), Optional.of(overdue));
         return new World(seen.with(later), policy, members);
+    }
+
+    /** The same in one-shot mode. */
+    Policy oneShotPolicy() {
+        return ONE_SHOT.computeIfAbsent(policy, it -> Scene.policy(it.role(), it.joinAs(), it.givenUp(), false));
     }
 
     Observation havingSeen(ClusterId cluster) {
