@@ -39,14 +39,17 @@ class DocumentationTest {
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
-        metrics.backups(Backups.after(Samples.T0, Duration.ofHours(1), "s3://b", newest, Optional.empty(), Optional.empty()));
+        metrics.backups(
+                Backups.after(Samples.T0, Duration.ofHours(1), "s3://b", newest, Optional.empty(), Optional.empty()));
 
         assertExplained("operations.md", found(METRIC, metrics.text(true, true)).map(name -> "`" + name + "[`{]"));
     }
 
     @Test
     void explainsEveryCondition() throws IOException {
-        assertExplained("alerts.md", Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
+        assertExplained(
+                "alerts.md",
+                Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
     }
 
     @Test
@@ -56,7 +59,10 @@ class DocumentationTest {
 
     private static void assertExplained(String page, Stream<String> patterns) throws IOException {
         String text = read(page);
-        assertEquals(List.of(), patterns.filter(it -> !Pattern.compile(it).matcher(text).find()).toList(), page);
+        assertEquals(
+                List.of(),
+                patterns.filter(it -> !Pattern.compile(it).matcher(text).find()).toList(),
+                page);
     }
 
     /** {@code Decider} evaluates the rules in the order of the enum. */
@@ -85,7 +91,8 @@ class DocumentationTest {
     }
 
     private static Stream<String> found(Pattern pattern, String text) {
-        List<String> found = pattern.matcher(text).results().map(match -> match.group(1)).toList();
+        List<String> found =
+                pattern.matcher(text).results().map(match -> match.group(1)).toList();
         assertFalse(found.isEmpty(), "nothing matches " + pattern);
         return found.stream();
     }

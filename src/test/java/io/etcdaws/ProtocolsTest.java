@@ -30,7 +30,8 @@ class ProtocolsTest {
         assertTrue(actors.size() >= 7, () -> "only " + actors);
         for (Path file : actors) {
             String source = Files.readString(file);
-            Class<?> actor = Class.forName(SOURCES.relativize(file).toString().replace(".java", "").replace('/', '.'));
+            Class<?> actor = Class.forName(
+                    SOURCES.relativize(file).toString().replace(".java", "").replace('/', '.'));
             Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
             assertEquals(permitted(actor), handled.collect(Collectors.toSet()), actor.getSimpleName());
         }

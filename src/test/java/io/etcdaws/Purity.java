@@ -62,18 +62,24 @@ final class Purity extends ArchCondition<JavaClass> {
                 .forEach(access -> events.add(SimpleConditionEvent.violated(access, access.getDescription())));
         type.getFields().stream()
                 .filter(field -> has(field, JavaModifier.STATIC) && !has(field, JavaModifier.FINAL))
-                .forEach(field -> events.add(SimpleConditionEvent.violated(field, field.getDescription() + " can change")));
+                .forEach(field ->
+                        events.add(SimpleConditionEvent.violated(field, field.getDescription() + " can change")));
         type.getMethods().stream()
                 .filter(method -> has(method, JavaModifier.NATIVE))
-                .forEach(method -> events.add(SimpleConditionEvent.violated(method, method.getDescription() + " is native")));
+                .forEach(method ->
+                        events.add(SimpleConditionEvent.violated(method, method.getDescription() + " is native")));
     }
 
     private static boolean isPure(JavaAccess<?> access) {
         JavaClass owner = access.getTargetOwner();
         String member = signature(access.getTarget());
-        if (owner.isArray() || owner.getPackageName().equals(access.getOriginOwner().getPackageName())) {
+        if (owner.isArray()
+                || owner.getPackageName().equals(access.getOriginOwner().getPackageName())) {
             // A member that cannot be resolved is inherited from the JDK.
-            return access.getTarget().resolveMember().filter(it -> it.getOwner().equals(owner)).isPresent()
+            return access.getTarget()
+                            .resolveMember()
+                            .filter(it -> it.getOwner().equals(owner))
+                            .isPresent()
                     || !EXCEPT.matcher(member).matches();
         }
         return (ALLOWED.matcher(member).matches() && !EXCEPT.matcher(member).matches())
@@ -83,7 +89,9 @@ final class Purity extends ArchCondition<JavaClass> {
     private static String signature(AccessTarget target) {
         String name = target.getOwner().getName() + "." + target.getName();
         return target instanceof CodeUnitAccessTarget code
-                ? code.getRawParameterTypes().stream().map(JavaClass::getName).collect(Collectors.joining(",", name + "(", ")"))
+                ? code.getRawParameterTypes().stream()
+                        .map(JavaClass::getName)
+                        .collect(Collectors.joining(",", name + "(", ")"))
                 : name;
     }
 

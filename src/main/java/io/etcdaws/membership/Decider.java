@@ -70,7 +70,8 @@ public final class Decider {
                 found.withQuorum()
                         .filter(view -> listed.isEmpty())
                         .map(view -> Joining.decide(view, observation, policy));
-            case START_AS_ADDED_MEMBER -> listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
+            case START_AS_ADDED_MEMBER ->
+                listed.filter(this::isAdded).map(it -> new AddedMember(it.own, it.view, observation).start());
             case REPLACE_LOST_DISK ->
                 listed.filter(it -> it.hasQuorum && observation.dataDirectory().isEmpty())
                         .map(it -> replaceLostDisk(it.own, it.view));

@@ -137,7 +137,11 @@ public final class Leaving {
     private boolean mayStartData() {
         return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
                 && OwnData.refuseCopiedData(observation).isEmpty()
-                && observation.dataDirectory().cluster().filter(this::wasReplaced).isEmpty();
+                && observation
+                        .dataDirectory()
+                        .cluster()
+                        .filter(this::wasReplaced)
+                        .isEmpty();
     }
 
     private boolean isCopy() {

@@ -115,16 +115,19 @@ public final class OwnData {
         boolean gone = Optional.ofNullable(observation.sightings().get(own.member()))
                 .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
                 .isPresent();
-        Optional<SeenCluster> seen = SeenCluster.in(observation).filter(it -> own.cluster().equals(it.view().id()));
+        Optional<SeenCluster> seen = SeenCluster.in(observation)
+                .filter(it -> own.cluster().equals(it.view().id()));
         if (seen.isPresent()) {
-            return seen.filter(cluster -> cluster.hasQuorum() || !gone).flatMap(cluster -> cluster.view().find(own.member()));
+            return seen.filter(cluster -> cluster.hasQuorum() || !gone)
+                    .flatMap(cluster -> cluster.view().find(own.member()));
         }
         // No list is reliable, or another cluster runs in the group.
-        return new TreeMap<>(observation.peers()).values().stream()
-                .filter(peer -> !gone && peer.reportedCluster().equals(Optional.of(own.cluster())))
-                .flatMap(peer -> peer.reportedMembers().stream())
-                .filter(member -> member.id().equals(own.member()))
-                .findFirst();
+        return new TreeMap<>(observation.peers())
+                .values().stream()
+                        .filter(peer -> !gone && peer.reportedCluster().equals(Optional.of(own.cluster())))
+                        .flatMap(peer -> peer.reportedMembers().stream())
+                        .filter(member -> member.id().equals(own.member()))
+                        .findFirst();
     }
 
     private static Optional<Decision> refuseCopiedData(DataDirectory data, InstanceId self) {

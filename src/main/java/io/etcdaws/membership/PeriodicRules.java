@@ -106,7 +106,8 @@ final class PeriodicRules {
 
     Optional<Decision> removeStuckLearner() {
         return removeFirstOf(
-                learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time").or(this::removeOutsideLearner);
+                        learners.stuck(), " has made no progress for too long, and etcd accepts one learner at a time")
+                .or(this::removeOutsideLearner);
     }
 
     private Optional<Decision> removeOutsideLearner() {
@@ -197,7 +198,8 @@ final class PeriodicRules {
         String why = view.voters().size() == 1
                 ? "the only voter is healthy and matches the group"
                 : "all " + view.voters().size() + " voters are healthy and match the group";
-        return new Converged(InitialClusters.toFormAgain(view, observation, policy), reason(Rule.NO_CHANGE_NEEDED, why));
+        return new Converged(
+                InitialClusters.toFormAgain(view, observation, policy), reason(Rule.NO_CHANGE_NEEDED, why));
     }
 
     private Reason reason(Rule rule, String why) {

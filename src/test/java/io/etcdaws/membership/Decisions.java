@@ -55,7 +55,12 @@ public final class Decisions {
 
     /** The name of a class, such as {@code keep peers file}. */
     static String inWords(Class<?> type) {
-        return IN_WORDS.computeIfAbsent(type, first -> BETWEEN_WORDS.matcher(type.getSimpleName()).replaceAll(" ").toLowerCase(Locale.ROOT));
+        return IN_WORDS.computeIfAbsent(
+                type,
+                first -> BETWEEN_WORDS
+                        .matcher(type.getSimpleName())
+                        .replaceAll(" ")
+                        .toLowerCase(Locale.ROOT));
     }
 
     /** The content of the peers file, if the decision has any. */

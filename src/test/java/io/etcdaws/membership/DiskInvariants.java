@@ -56,8 +56,10 @@ final class DiskInvariants {
         this.periodic = world.policy.periodic().isPresent();
         this.terminating = seen.continuity().notice().stream().anyMatch(it -> it.kind() != Notice.Kind.AT_RISK);
         this.stopped = ownEtcd instanceof NotServing;
-        this.starts = decision instanceof KeepPeersFile || Decisions.content(decision).isPresent();
-        this.restore = tag.flatMap(ClusterTag::restore).filter(it -> !taggedClusterServes() && !belongsToTaggedCluster());
+        this.starts =
+                decision instanceof KeepPeersFile || Decisions.content(decision).isPresent();
+        this.restore =
+                tag.flatMap(ClusterTag::restore).filter(it -> !taggedClusterServes() && !belongsToTaggedCluster());
     }
 
     static List<String> brokenBy(Decision decision, World world) {
@@ -84,7 +86,9 @@ final class DiskInvariants {
             require("data without a log never starts", !starts);
             require("data without a log is refused", terminating || restore.isPresent() || refused);
         }
-        require("only data without a log is refused as such", !refused || (content == Content.WITHOUT_LOG && decision instanceof Refuse));
+        require(
+                "only data without a log is refused as such",
+                !refused || (content == Content.WITHOUT_LOG && decision instanceof Refuse));
     }
 
     private void checkCopies() {
@@ -94,7 +98,9 @@ final class DiskInvariants {
         require("only a copy is refused as one", !refused || copy || hasTwinWithQuorum());
         if (!terminating && restore.isEmpty()) {
             require("a copy is refused", !copy || refused);
-            require("periodic mode stops the twin without quorum", !(periodic && hasTwinWithQuorum()) || decision instanceof StopEtcd);
+            require(
+                    "periodic mode stops the twin without quorum",
+                    !(periodic && hasTwinWithQuorum()) || decision instanceof StopEtcd);
         }
     }
 
@@ -105,27 +111,37 @@ final class DiskInvariants {
         require("data of a removed member never starts", !(removed && starts));
         require("only such data is old", rule != Rule.SET_ASIDE_OLD_DATA || replaced || removed);
         if ((replaced ? hasReplacement() : removed) && !terminating && restore.isEmpty() && !isCopy()) {
-            require("old data makes room", periodic ? stopped || decision instanceof StopEtcd : !stopped || decision instanceof SetAside);
+            require(
+                    "old data makes room",
+                    periodic ? stopped || decision instanceof StopEtcd : !stopped || decision instanceof SetAside);
         }
     }
 
     private void checkGivingUp() {
         if (decision instanceof SetAside) {
             require("data moves only in one-shot mode, while etcd is stopped", !periodic && stopped);
-            require("data moves only if it has a successor", content == Content.HOLDS_DATA && (hasSuccessor() || mustYield()));
+            require(
+                    "data moves only if it has a successor",
+                    content == Content.HOLDS_DATA && (hasSuccessor() || mustYield()));
         }
         if (decision instanceof StopEtcd) {
             require("only periodic mode stops etcd", periodic && !stopped);
-            require("etcd is stopped only if it has a successor or a twin", hasSuccessor() || mustYield() || hasTwinWithQuorum());
+            require(
+                    "etcd is stopped only if it has a successor or a twin",
+                    hasSuccessor() || mustYield() || hasTwinWithQuorum());
         }
     }
 
     private void checkTermination() {
-        boolean terminates = decision instanceof CompleteLifecycle complete && complete.transition() == Transition.TERMINATING;
+        boolean terminates =
+                decision instanceof CompleteLifecycle complete && complete.transition() == Transition.TERMINATING;
         boolean hasData = content == Content.HOLDS_DATA || content == Content.WITHOUT_LOG;
         if (terminates && hasData && !isCopy() && world.seen.group().desiredCapacity() > 0) {
-            boolean otherCluster = ids.filter(it -> !world.withQuorum.contains(it.cluster())).isPresent();
-            require("data is terminated only if its cluster or a successor has quorum", world.withQuorum.size() == 1 && (!otherCluster || isReplaced()));
+            boolean otherCluster =
+                    ids.filter(it -> !world.withQuorum.contains(it.cluster())).isPresent();
+            require(
+                    "data is terminated only if its cluster or a successor has quorum",
+                    world.withQuorum.size() == 1 && (!otherCluster || isReplaced()));
         }
     }
 
@@ -134,11 +150,16 @@ final class DiskInvariants {
         boolean confirmed = pending.fenced().contains(self);
         boolean clean = content == Content.EMPTY && stopped;
         require("no other data starts during a restore", !starts);
-        require("only a node that has confirmed may leave during a restore", !(decision instanceof ChangeMembership) || (terminating && confirmed));
+        require(
+                "only a node that has confirmed may leave during a restore",
+                !(decision instanceof ChangeMembership) || (terminating && confirmed));
         if (decision instanceof WriteTag write && write.tag().restore().isEmpty()) {
             Set<ClusterId> named = Set.of(ClusterId.parseHex(write.tag().cluster()));
-            boolean wasReplaced = tag.orElseThrow().replaced().contains(write.tag().cluster());
-            require("a restore is cancelled only for the old cluster with quorum", !pending.replace() && wasReplaced && world.withQuorum.equals(named));
+            boolean wasReplaced =
+                    tag.orElseThrow().replaced().contains(write.tag().cluster());
+            require(
+                    "a restore is cancelled only for the old cluster with quorum",
+                    !pending.replace() && wasReplaced && world.withQuorum.equals(named));
         } else if (decision instanceof WriteTag write) {
             require("only another node without data and etcd confirms", !here && clean);
             require("a confirmation changes nothing else", write.tag().equals(confirmedBySelf(pending)));
@@ -146,7 +167,12 @@ final class DiskInvariants {
         if (mustYield()) {
             require("a node without data and etcd confirms", confirmed || !clean || decision instanceof WriteTag);
             boolean mayMove = content == Content.HOLDS_DATA && !isCopy();
-            require("data makes room for a restore", !mayMove || (periodic ? stopped || decision instanceof StopEtcd : !stopped || decision instanceof SetAside));
+            require(
+                    "data makes room for a restore",
+                    !mayMove
+                            || (periodic
+                                    ? stopped || decision instanceof StopEtcd
+                                    : !stopped || decision instanceof SetAside));
         } else if (here && !(decision instanceof WriteTag)) {
             require("the restoring node waits", decision instanceof Wait || decision instanceof HoldLifecycle);
         }
@@ -154,23 +180,35 @@ final class DiskInvariants {
 
     private ClusterTag confirmedBySelf(PendingRestore pending) {
         ClusterTag before = tag.orElseThrow();
-        List<InstanceId> fenced = Stream.concat(pending.fenced().stream(), Stream.of(self)).toList();
-        return new ClusterTag(before.cluster(), before.replaced(), true, Optional.of(new PendingRestore(pending.on(), fenced, pending.replace())));
+        List<InstanceId> fenced =
+                Stream.concat(pending.fenced().stream(), Stream.of(self)).toList();
+        return new ClusterTag(
+                before.cluster(),
+                before.replaced(),
+                true,
+                Optional.of(new PendingRestore(pending.on(), fenced, pending.replace())));
     }
 
     /** Whether another node restores. A cluster with quorum yields only to {@code --replace}. */
     private boolean mustYield() {
-        return restore.filter(it -> !it.on().equals(self) && (it.replace() || world.withQuorum.isEmpty())).isPresent();
+        return restore.filter(it -> !it.on().equals(self) && (it.replace() || world.withQuorum.isEmpty()))
+                .isPresent();
     }
 
     /** Whether the note, an answer or a member list shows that the data belongs to another instance. */
     private boolean isCopy() {
         return isNotedElsewhere()
-                || ids.filter(it -> (stopped && world.answersElsewhere(it).findAny().isPresent()) || isListedElsewhere(it)).isPresent();
+                || ids.filter(it ->
+                                (stopped && world.answersElsewhere(it).findAny().isPresent()) || isListedElsewhere(it))
+                        .isPresent();
     }
 
     private boolean isNotedElsewhere() {
-        return world.seen.dataDirectory().writtenOn().filter(on -> !on.equals(self)).isPresent();
+        return world.seen
+                .dataDirectory()
+                .writtenOn()
+                .filter(on -> !on.equals(self))
+                .isPresent();
     }
 
     /** The disk of a terminated instance may have been moved here. It is needed unless its cluster has quorum. */
@@ -178,7 +216,8 @@ final class DiskInvariants {
         return listsOf(data.cluster())
                 .flatMap(List::stream)
                 .filter(member -> member.id().equals(data.member()))
-                .filter(member -> member.name().startsWith("i-") && !member.name().equals(self.value()))
+                .filter(member ->
+                        member.name().startsWith("i-") && !member.name().equals(self.value()))
                 .anyMatch(member -> !world.isProvenGone(member) || hasReliableList(data.cluster()));
     }
 
@@ -190,10 +229,14 @@ final class DiskInvariants {
 
     /** Whether only this cluster has quorum, and its leader or most of its voters answer. */
     private boolean hasReliableList(ClusterId cluster) {
-        List<Serving> healthy = World.healthyPeers(world.seen).filter(peer -> peer.cluster().equals(cluster)).toList();
-        Set<List<Member>> ofLeaders = healthy.stream().filter(Serving::leads).map(Serving::members).collect(Collectors.toSet());
+        List<Serving> healthy = World.healthyPeers(world.seen)
+                .filter(peer -> peer.cluster().equals(cluster))
+                .toList();
+        Set<List<Member>> ofLeaders =
+                healthy.stream().filter(Serving::leads).map(Serving::members).collect(Collectors.toSet());
         return world.withQuorum.equals(Set.of(cluster))
-                && (ofLeaders.size() == 1 || 2 * world.countHealthyAnywhere(world.voters, cluster) > world.voters.size());
+                && (ofLeaders.size() == 1
+                        || 2 * world.countHealthyAnywhere(world.voters, cluster) > world.voters.size());
     }
 
     /** Whether this node's etcd has no quorum, while the member of its data has quorum on another instance. */
@@ -211,7 +254,8 @@ final class DiskInvariants {
 
     private boolean isRemoved() {
         return ids.filter(data -> hasReliableList(data.cluster())
-                        && world.members.stream().noneMatch(member -> member.id().equals(data.member())))
+                        && world.members.stream()
+                                .noneMatch(member -> member.id().equals(data.member())))
                 .isPresent();
     }
 
@@ -235,8 +279,13 @@ final class DiskInvariants {
     }
 
     private boolean belongsToTaggedCluster() {
-        Optional<ClusterId> ofEtcd = ownEtcd instanceof Serving serving ? Optional.of(serving.cluster()) : Optional.empty();
-        return ids.filter(it -> !isNotedElsewhere()).map(Identity::cluster).or(() -> ofEtcd).filter(this::isTagged).isPresent();
+        Optional<ClusterId> ofEtcd =
+                ownEtcd instanceof Serving serving ? Optional.of(serving.cluster()) : Optional.empty();
+        return ids.filter(it -> !isNotedElsewhere())
+                .map(Identity::cluster)
+                .or(() -> ofEtcd)
+                .filter(this::isTagged)
+                .isPresent();
     }
 
     private boolean isTagged(ClusterId cluster) {

@@ -41,8 +41,8 @@ final class Invariants {
     private static final Set<Rule> AFTER_LEARNERS = EnumSet.range(Rule.CORRECT_PEER_URL, Rule.NO_CHANGE_NEEDED);
 
     /** {@link DiskInvariants} checks them. */
-    private static final Set<Rule> OF_DISKS =
-            Set.of(Rule.RESTORE_SNAPSHOT, Rule.REFUSE_DATA_WITHOUT_LOG, Rule.REFUSE_COPIED_DATA, Rule.SET_ASIDE_OLD_DATA);
+    private static final Set<Rule> OF_DISKS = Set.of(
+            Rule.RESTORE_SNAPSHOT, Rule.REFUSE_DATA_WITHOUT_LOG, Rule.REFUSE_COPIED_DATA, Rule.SET_ASIDE_OLD_DATA);
 
     private static final Set<Rule> PERIODIC_ONLY = Set.of(
             Rule.LEAVE_CLUSTER,
@@ -237,7 +237,8 @@ final class Invariants {
         if (isTerminating() && !startsOwnData()) {
             boolean joins =
                     Decisions.content(decision).isPresent() || made(Add.class).isPresent();
-            boolean restores = seen.group().clusterTag().flatMap(ClusterTag::restore).isPresent() && OF_DISKS.contains(rule);
+            boolean restores =
+                    seen.group().clusterTag().flatMap(ClusterTag::restore).isPresent() && OF_DISKS.contains(rule);
             require("a terminating node only leaves", (rule == Rule.LEAVE_CLUSTER || restores) && !joins);
         }
         if (decision instanceof TransferLeadership transfer) {
@@ -261,7 +262,8 @@ final class Invariants {
             boolean warm = lifecycle.equals("Warmed:Pending:Wait") && !hasData;
             require("only a healthy voter or a new warm instance completes its launch", ready || warm);
         } else if (decision instanceof CompleteLifecycle) {
-            boolean mustLeaveFirst = own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
+            boolean mustLeaveFirst =
+                    own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
             require("a member leaves before it completes its termination", atTerminateHook && !mustLeaveFirst);
         }
     }
@@ -382,7 +384,8 @@ final class Invariants {
         Decision once = Decider.decide(seen, world.oneShotPolicy());
         // It joins as a learner and without promoting another. It stops etcd, and never moves data.
         Rule ofOnce = once.reason().rule();
-        boolean actsDifferently = ofOnce == Rule.JOIN_CLUSTER || once instanceof SetAside || decision instanceof StopEtcd;
+        boolean actsDifferently =
+                ofOnce == Rule.JOIN_CLUSTER || once instanceof SetAside || decision instanceof StopEtcd;
         boolean stopsTwin = decision instanceof StopEtcd && rule == Rule.REFUSE_COPIED_DATA;
         return stopsTwin || (actsDifferently ? rule == ofOnce : once.equals(decision));
     }
@@ -436,10 +439,12 @@ final class Invariants {
     }
 
     private boolean replacesGivenUpCluster() {
-        Stream<String> byOtherNode = seen.group().clusterTag().filter(ClusterTag::forming).stream().flatMap(tag -> tag.replaced().stream());
+        Stream<String> byOtherNode =
+                seen.group().clusterTag().filter(ClusterTag::forming).stream().flatMap(tag -> tag.replaced().stream());
         return decision instanceof WriteTag write
                 && (policy.givenUp().filter(write.tag().replaced()::contains).isPresent()
-                        || (write.tag().forming() && byOtherNode.anyMatch(write.tag().replaced()::contains)));
+                        || (write.tag().forming()
+                                && byOtherNode.anyMatch(write.tag().replaced()::contains)));
     }
 
     private <T> Set<T> inFile(Function<Entry, T> part) {

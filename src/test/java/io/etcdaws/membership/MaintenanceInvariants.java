@@ -16,7 +16,8 @@ final class MaintenanceInvariants {
         if (!(step instanceof MaintenanceStep.Action)) {
             return broken;
         }
-        if (world.withQuorum.size() != 1 || !world.members.stream().allMatch(it -> it.voter() && isUpToDate(it, world))) {
+        if (world.withQuorum.size() != 1
+                || !world.members.stream().allMatch(it -> it.voter() && isUpToDate(it, world))) {
             broken.add("a member is defragmented only if all are healthy voters and up to date");
         }
         if (world.peers(Serving.class).stream().anyMatch(peer -> peer.version().startsWith("3.3."))) {
@@ -25,7 +26,8 @@ final class MaintenanceInvariants {
         if (step instanceof Defragment one && leads(one.member(), world) && world.voters.size() > 1) {
             broken.add("the leader is defragmented only if it is alone");
         }
-        if (step instanceof TransferLeadership transfer && (!leads(transfer.leader(), world) || leads(transfer.to(), world))) {
+        if (step instanceof TransferLeadership transfer
+                && (!leads(transfer.leader(), world) || leads(transfer.to(), world))) {
             broken.add("the leadership goes from the leader to another voter");
         }
         return broken;
@@ -33,8 +35,10 @@ final class MaintenanceInvariants {
 
     /** A member may serve at another address than its listed one. */
     private static boolean isUpToDate(Member member, World world) {
-        long latest = World.healthyPeers(world.seen).mapToLong(Serving::index).max().orElseThrow();
-        return World.healthyPeers(world.seen).anyMatch(peer -> peer.self().equals(member.id()) && peer.index() >= latest - 1_000);
+        long latest =
+                World.healthyPeers(world.seen).mapToLong(Serving::index).max().orElseThrow();
+        return World.healthyPeers(world.seen)
+                .anyMatch(peer -> peer.self().equals(member.id()) && peer.index() >= latest - 1_000);
     }
 
     private static boolean leads(Member member, World world) {

@@ -165,7 +165,10 @@ final class SmallWorlds {
 
     /** Checks every world and returns their number. */
     static long each(Consumer<World> check) {
-        return eachOfOneShotMode(check) + eachOfPeriodicMode(check) + eachDiskAndTag(check) + eachOfDefragmenting(check);
+        return eachOfOneShotMode(check)
+                + eachOfPeriodicMode(check)
+                + eachDiskAndTag(check)
+                + eachOfDefragmenting(check);
     }
 
     private static long eachOfOneShotMode(Consumer<World> check) {
@@ -186,8 +189,8 @@ final class SmallWorlds {
                 NOT_SERVING                     | NOT           | RUNNING            | IN_SERVICE
                 """);
         String anyData = " | UNREAD EMPTY UNKNOWN";
-        List<Own> ofOne =
-                own("LEADS..REJECTED | NOT..FOREIGN" + anyData, "ONCE UNSTABLE | IN_SERVICE..OUTSIDE | * | NOTHING..BOTH");
+        List<Own> ofOne = own(
+                "LEADS..REJECTED | NOT..FOREIGN" + anyData, "ONCE UNSTABLE | IN_SERVICE..OUTSIDE | * | NOTHING..BOTH");
         List<Own> ofTwo = own("NOT_SERVING | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING");
         List<Own> ofThree = own("NOT_SERVING SERVES | NOT..FOREIGN" + anyData, "ONCE | IN_SERVICE | * | NOTHING BOTH");
         List<Own> ofMore = own("NOT_SERVING | NOT VOTER UNNAMED" + anyData, "ONCE | IN_SERVICE | AUTO | NOTHING");
@@ -302,7 +305,8 @@ final class SmallWorlds {
         for (List<Object> etcd : combinations(etcdTable, Probe.class, Listed.class, Disk.class)) {
             for (List<Object> it : combinations(situationTable, Mode.class, Place.class, Setup.class, Written.class)) {
                 Peer peer = new Peer((Probe) etcd.get(0), (Listed) etcd.get(1), Ec2.RUNNING, (Place) it.get(1));
-                variants.add(new Own(peer, (Disk) etcd.get(2), (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
+                variants.add(
+                        new Own(peer, (Disk) etcd.get(2), (Mode) it.get(0), (Setup) it.get(2), (Written) it.get(3)));
             }
         }
         // Forcing a new cluster only matters with a tag, and a proxy's own state hardly matters.

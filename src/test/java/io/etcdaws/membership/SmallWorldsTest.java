@@ -72,7 +72,12 @@ class SmallWorldsTest {
         });
         assertEquals(Map.of(), broken);
         assertTrue(worlds >= AT_LEAST, worlds + " worlds only");
-        assertEquals(List.of(), Stream.of(Rule.values()).filter(rule -> !reached.containsKey(rule)).toList(), "rules that no world reaches");
+        assertEquals(
+                List.of(),
+                Stream.of(Rule.values())
+                        .filter(rule -> !reached.containsKey(rule))
+                        .toList(),
+                "rules that no world reaches");
         Set<String> lines = new TreeSet<>();
         reached.forEach((rule, kinds) -> lines.add(rule + ": " + String.join(", ", new TreeSet<>(kinds))));
         assertEquals(REACHED.strip(), String.join("\n", lines));
@@ -89,8 +94,16 @@ class SmallWorldsTest {
     private void checkStartWithoutPeers(World world) {
         Observation seen = world.seen;
         boolean alone = seen.peers().size() == 1 && world.etcdAt(seen.self().address()) instanceof NotServing;
-        if (alone && world.policy.role() == Role.MEMBER && world.policy.periodic().isEmpty()) {
-            var known = new OwnData.Known(seen.self().id(), Optional.of(seen.self()), seen.dataDirectory(), seen.peersFile(), seen.group().clusterTag(), false);
+        if (alone
+                && world.policy.role() == Role.MEMBER
+                && world.policy.periodic().isEmpty()) {
+            var known = new OwnData.Known(
+                    seen.self().id(),
+                    Optional.of(seen.self()),
+                    seen.dataDirectory(),
+                    seen.peersFile(),
+                    seen.group().clusterTag(),
+                    false);
             OwnData.decideWithoutPeers(known, world.policy)
                     .filter(decision -> !(decision instanceof Decision.Refuse))
                     .ifPresent(start -> noteBroken(DiskInvariants.brokenBy(start, world), start, world));
@@ -104,7 +117,8 @@ class SmallWorldsTest {
             return;
         }
         for (boolean all : List.of(true, false)) {
-            MaintenanceStep step = Defragmentation.next(world.seen, (member, database) -> all || member.id().equals(own.get()));
+            MaintenanceStep step = Defragmentation.next(
+                    world.seen, (member, database) -> all || member.id().equals(own.get()));
             noteReached(Rule.DEFRAGMENT, Decisions.inWords(step.getClass()));
             noteBroken(MaintenanceInvariants.brokenBy(step, world), step, world);
         }
@@ -116,7 +130,8 @@ class SmallWorldsTest {
 
     private void noteBroken(List<String> invariants, Object decision, World world) {
         for (String invariant : invariants) {
-            broken.computeIfAbsent(invariant, first -> decision + "\n in " + world.policy + "\n seeing " + world.seen + "\n");
+            broken.computeIfAbsent(
+                    invariant, first -> decision + "\n in " + world.policy + "\n seeing " + world.seen + "\n");
         }
     }
 }

@@ -68,7 +68,11 @@ final class World {
     }
 
     private static Set<ClusterId> clustersAt(Stream<Address> addresses, Observation seen) {
-        List<String> replaced = seen.group().clusterTag().filter(tag -> !tag.forming()).map(ClusterTag::replaced).orElse(List.of());
+        List<String> replaced = seen.group()
+                .clusterTag()
+                .filter(tag -> !tag.forming())
+                .map(ClusterTag::replaced)
+                .orElse(List.of());
         return only(PeerState.MemberWithData.class, addresses.map(seen.peers()::get))
                 .map(PeerState.MemberWithData::cluster)
                 .filter(cluster -> !replaced.contains(cluster.toString()))
@@ -136,9 +140,11 @@ final class World {
 
     /** The answers of this member at other addresses than this node's. */
     Stream<Serving> answersElsewhere(DataDirectory.Identity ids) {
-        Stream<Address> others = seen.peers().keySet().stream().filter(address -> !address.equals(seen.self().address()));
+        Stream<Address> others = seen.peers().keySet().stream()
+                .filter(address -> !address.equals(seen.self().address()));
         return only(Serving.class, others.map(this::etcdAt))
-                .filter(peer -> peer.self().equals(ids.member()) && peer.cluster().equals(ids.cluster()));
+                .filter(peer ->
+                        peer.self().equals(ids.member()) && peer.cluster().equals(ids.cluster()));
     }
 
     Optional<MemberId> firstLeader() {

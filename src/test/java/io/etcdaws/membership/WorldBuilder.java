@@ -89,15 +89,20 @@ final class WorldBuilder {
     private static Policy policy(Own own, boolean periodic) {
         Setup setup = own.setup();
         Role role = setup == Setup.PROXY ? Role.PROXY : Role.MEMBER;
-        JoinAs joinAs = setup == Setup.VOTER_OLD_ETCD ? JoinAs.VOTER : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO;
+        JoinAs joinAs =
+                setup == Setup.VOTER_OLD_ETCD ? JoinAs.VOTER : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO;
         Optional<String> givenUp = setup == Setup.FORCE ? own.tag() : Optional.empty();
-        return POLICIES.computeIfAbsent(List.of(setup, givenUp, periodic), key -> Scene.policy(role, joinAs, givenUp, periodic));
+        return POLICIES.computeIfAbsent(
+                List.of(setup, givenUp, periodic), key -> Scene.policy(role, joinAs, givenUp, periodic));
     }
 
     private ClusterTag tag(String text) {
-        return ClusterTag.parse(own.written() == Written.SUCCESSOR_FORMS
-                ? text.replace("SUCCESSOR", forming(nodes.keySet().stream()).cluster().toString())
-                : text);
+        return ClusterTag.parse(
+                own.written() == Written.SUCCESSOR_FORMS
+                        ? text.replace(
+                                "SUCCESSOR",
+                                forming(nodes.keySet().stream()).cluster().toString())
+                        : text);
     }
 
     private static DataDirectory data(Disk disk) {
@@ -108,7 +113,8 @@ final class WorldBuilder {
             case OWN -> dataOf(SELF).writtenOn(id(SELF));
             case WITHOUT_LOG -> Lines.data("without-log");
             case REMOVED -> dataOf(9).writtenOn(id(SELF));
-            case OF_OTHER_CLUSTER -> DataDirectory.of(new MemberId(SELF), OTHER_CLUSTER).writtenOn(id(SELF));
+            case OF_OTHER_CLUSTER ->
+                DataDirectory.of(new MemberId(SELF), OTHER_CLUSTER).writtenOn(id(SELF));
             case NOTED_COPY -> dataOf(1).writtenOn(id(1));
             case COPY_OF_1 -> dataOf(1);
             case COPY_OF_2 -> dataOf(2);
@@ -165,8 +171,7 @@ final class WorldBuilder {
         List<Serving> healthy = World.healthyPeers(seen)
                 .filter(peer -> counted.contains(peer.cluster()))
                 .toList();
-        boolean onlyTheOther =
-                healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
+        boolean onlyTheOther = healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
         return onlyTheOther ? healthy.get(0).members() : members;
     }
 
@@ -250,7 +255,8 @@ final class WorldBuilder {
 
     private static PeerState.Forming forming(Stream<Integer> numbers) {
         return FORMING.computeIfAbsent(numbers.toList(), first -> {
-            List<Member> list = first.stream().map(it -> member(it, Listed.NEVER_STARTED)).toList();
+            List<Member> list =
+                    first.stream().map(it -> member(it, Listed.NEVER_STARTED)).toList();
             return new PeerState.Forming(bootstrapId(list), list);
         });
     }

@@ -82,7 +82,11 @@ class NarratorTest {
     @Test
     void aPeerThatStaysDownIsLoggedOnceEvenIfTheErrorChanges() {
         observeSilentPeer("no route to host");
-        assertEquals(1, logged.list.stream().filter(line -> line.getFormattedMessage().contains("no route to host")).count());
+        assertEquals(
+                1,
+                logged.list.stream()
+                        .filter(line -> line.getFormattedMessage().contains("no route to host"))
+                        .count());
 
         logged.list.clear();
         observeSilentPeer("timed out");
