@@ -110,6 +110,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
     public RoundListener start(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
         etcd = self ->
                 client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
+        metrics.policy(settings.policy());
         List<RoundListener> listeners = new ArrayList<>(List.of(metrics, status, liveness, readiness, systemd));
         if (settings.policy().role() == Role.MEMBER) {
             listeners.add(startSnapshotKeeper(context, settings, client));

@@ -11,6 +11,7 @@ import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
+import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.membership.SeenCluster;
 import io.etcdaws.reconcile.Audit;
@@ -67,6 +68,7 @@ public final class Metrics implements RoundListener {
     private volatile List<Condition> conditions = List.of();
     private volatile Optional<Backups> backups = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
+    private volatile boolean defaultToken;
     private volatile boolean ready;
     private volatile boolean leads;
 
@@ -118,7 +120,7 @@ public final class Metrics implements RoundListener {
         gauge("members", "Members of the cluster by role and state.", this::countMembers, "role", "state");
         gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
         gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
-        gauge("old_condition", "The conditions that were renamed, by their old names.", this::reportRenamed, "kind");
+        gauge("old_condition", "Conditions that were renamed or removed (1 or 0).", this::reportOldConditions, "kind");
         gauge(
                 "last_snapshot_timestamp_seconds",
                 "When the newest good snapshot was taken, in seconds since 1970.",
@@ -188,6 +190,10 @@ public final class Metrics implements RoundListener {
         awsCalls.labelValues(action, outcome).inc();
     }
 
+    public void policy(Policy inUse) {
+        defaultToken = OldNames.hasDefaultToken(inUse);
+    }
+
     public void backups(Backups known) {
         backups = Optional.of(known);
     }
@@ -236,12 +242,12 @@ public final class Metrics implements RoundListener {
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
         Stream.of(Condition.Kind.values()).map(Metrics::lowerCase).forEach(kind -> gauge.call(valueOf(kind), kind));
-        gauge.call(0, OldNames.RETIRED_CONDITION);
     }
 
     /** A metric of its own, because an alert on all conditions would otherwise fire twice. */
-    private void reportRenamed(GaugeWithCallback.Callback gauge) {
+    private void reportOldConditions(GaugeWithCallback.Callback gauge) {
         OldNames.CONDITIONS.forEach((kind, oldKind) -> gauge.call(valueOf(kind), oldKind));
+        gauge.call(defaultToken ? 1 : 0, OldNames.DEFAULT_TOKEN);
     }
 
     private int valueOf(String kind) {

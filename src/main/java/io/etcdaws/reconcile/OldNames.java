@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.Decision;
+import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Rule;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,8 @@ public final class OldNames {
     public static final Map<String, String> CONDITIONS =
             Map.of("tag_differs", "mark_differs", "tag_refused", "mark_refused");
 
-    /** A condition that is no longer reported. Its metric stays 0, because 1 would raise an alert for the default settings. */
-    public static final String RETIRED_CONDITION = "default_token";
+    /** A condition that only the old metric has. As one of today's, it would raise an alert for the default settings. */
+    public static final String DEFAULT_TOKEN = "default_token";
 
     private static final Map<String, String> FIELDS =
             Map.of("fix", "wayOut", "node", "leftTo", "clusterTag", "clusterMark");
@@ -63,6 +64,12 @@ public final class OldNames {
             entry(Rule.FOLLOW_MEMBERS, new OldRule("proxy", "only the cluster's addresses are wanted")));
 
     private OldNames() {}
+
+    /** Whether a member's {@code etcd.cluster-token} is etcd's default. */
+    public static boolean hasDefaultToken(Policy policy) {
+        return policy.role() == Policy.Role.MEMBER
+                && policy.clusterToken().equals("etcd-cluster");
+    }
 
     /** The rule's number, such as {@code 5a}. A later rule has its name instead. */
     public static String numberOf(Rule rule) {

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.Credentials.Expiry;
@@ -22,6 +23,7 @@ import io.etcdaws.membership.Decision.Until;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState;
+import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.membership.Rule;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MetricsTest {
     private final HandClock clock = new HandClock();
@@ -139,9 +143,19 @@ class MetricsTest {
         assertEquals(1, samples.get("etcd_aws_old_decisions_total{rule=\"7h\"}"));
         assertEquals(1, samples.get("etcd_aws_old_condition{kind=\"mark_differs\"}"));
         assertEquals(0, samples.get("etcd_aws_old_condition{kind=\"mark_refused\"}"));
-        assertEquals(0, samples.get("etcd_aws_condition{kind=\"default_token\"}"));
         assertEquals(1, sum(samples, "etcd_aws_decisions_total{"));
         assertEquals(1, sum(samples, "etcd_aws_condition{"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMBER, etcd-cluster, 1", "MEMBER, prod, 0", "PROXY, etcd-cluster, 0"})
+    void reportsTheDefaultTokenOnlyAsAnOldCondition(Role role, String token, double value) {
+        metrics.policy(Defaults.POLICY
+                .with("role", role)
+                .with("clusterToken", token)
+                .build());
+        assertEquals(value, scrape().get("etcd_aws_old_condition{kind=\"default_token\"}"));
+        assertEquals(0, sum(scrape(), "etcd_aws_condition{"));
     }
 
     private static double sum(Map<String, Double> samples, String prefix) {
