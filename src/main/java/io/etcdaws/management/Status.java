@@ -169,7 +169,9 @@ public final class Status implements RoundListener {
         last.ifPresent(it -> json.add("round", lastRound(it)));
         observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
-        json.add("conditions", Json.tree(conditions().stream().map(Status::condition).toList()));
+        json.add(
+                "conditions",
+                Json.tree(conditions().stream().map(Status::condition).toList()));
         observed.flatMap(Round::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));

@@ -67,8 +67,7 @@ public final class OldNames {
 
     /** Whether a member's {@code etcd.cluster-token} is etcd's default. */
     public static boolean hasDefaultToken(Policy policy) {
-        return policy.role() == Policy.Role.MEMBER
-                && policy.clusterToken().equals("etcd-cluster");
+        return policy.role() == Policy.Role.MEMBER && policy.clusterToken().equals("etcd-cluster");
     }
 
     /** The rule's number, such as {@code 5a}. A later rule has its name instead. */

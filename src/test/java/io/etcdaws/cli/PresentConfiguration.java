@@ -19,7 +19,16 @@ public final class PresentConfiguration {
 
     /** Shows the type of a key that does not accept every text. */
     private static final List<String> VALUES = List.of(
-            "7s", "7", FILE, "http://host:7", "true", "false", "off", "host:7", "s3://bucket/prefix", "file:///directory");
+            "7s",
+            "7",
+            FILE,
+            "http://host:7",
+            "true",
+            "false",
+            "off",
+            "host:7",
+            "s3://bucket/prefix",
+            "file:///directory");
 
     /** A key that accepts one of these has no other form. */
     private static final List<String> TYPES = VALUES.subList(0, 4);

@@ -42,7 +42,8 @@ public final class PresentJson {
         Specimens.of(PlanReport.class).forEach(plan -> json.shape.add("plan", plan.as(OutputFormat.JSON)));
         Specimens.of(Audit.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
         Specimens.of(Snapshot.class).forEach(snapshot -> json.shape.add("snapshot-list", snapshot.toJson()));
-        Specimens.of(View.class).forEach(view -> json.shape.add("/view.json", view.toJson().toString()));
+        Specimens.of(View.class)
+                .forEach(view -> json.shape.add("/view.json", view.toJson().toString()));
         json.addStatus();
         json.addDoctor();
         json.addLog();

@@ -59,7 +59,8 @@ public final class PresentEndpoint {
             for (String method : List.of("GET", "HEAD")) {
                 RawHttp.Response answer = http.send(method, path, "");
                 if (answer.status() != 404) {
-                    lines.add(method + " " + path + " answers " + answer.status() + " " + answer.header("content-type"));
+                    lines.add(
+                            method + " " + path + " answers " + answer.status() + " " + answer.header("content-type"));
                 }
                 if (path.startsWith("/health/") && answer.status() != 404) {
                     health.add(path, answer.body());
@@ -80,7 +81,10 @@ public final class PresentEndpoint {
             Literals.in("aws", "ok").forEach(outcome -> metrics.awsCall(action, outcome));
             AwsFailures.outcomes().forEach(outcome -> metrics.awsCall(action, outcome));
         }
-        return metrics.text(true, true).lines().flatMap(PresentEndpoint::describe).toList();
+        return metrics.text(true, true)
+                .lines()
+                .flatMap(PresentEndpoint::describe)
+                .toList();
     }
 
     /** A line for each label, so that another label is an addition. */

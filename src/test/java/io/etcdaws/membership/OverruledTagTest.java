@@ -65,9 +65,12 @@ class OverruledTagTest {
 
     @Test
     void theLeaderTagsTheGroupWhenAllNewVotersAreHealthy() {
-        Decision decision = decide(Scene.running("a", "a leader", "b voter", "c voter").tag("c0"));
+        Decision decision =
+                decide(Scene.running("a", "a leader", "b voter", "c voter").tag("c0"));
 
-        assertEquals("c1 replaces c0", assertInstanceOf(WriteTag.class, decision).tag().toString());
+        assertEquals(
+                "c1 replaces c0",
+                assertInstanceOf(WriteTag.class, decision).tag().toString());
     }
 
     @ParameterizedTest
@@ -94,7 +97,8 @@ class OverruledTagTest {
     }
 
     private static InitialCluster formed(Scene scene) {
-        InitialCluster content = assertInstanceOf(WritePeersFile.class, decide(scene)).content();
+        InitialCluster content =
+                assertInstanceOf(WritePeersFile.class, decide(scene)).content();
         assertEquals(InitialCluster.State.NEW, content.state());
         return content;
     }

@@ -33,7 +33,8 @@ class InterfaceTest {
     private record Contradiction(String release, String topic, String text, String replacement) {
         static Contradiction parse(String line) {
             String[] cells = line.split(" +\\| +", -1);
-            assertEquals(4, cells.length, () -> CONTRADICTIONS + " needs RELEASE | TOPIC | TEXT | REPLACEMENT: " + line);
+            assertEquals(
+                    4, cells.length, () -> CONTRADICTIONS + " needs RELEASE | TOPIC | TEXT | REPLACEMENT: " + line);
             return new Contradiction(cells[0], cells[1], cells[2], cells[3]);
         }
 
@@ -110,7 +111,8 @@ class InterfaceTest {
             Contradiction it = Contradiction.parse(entry);
             if (it.release().equals(release) && it.topic().equals(topic)) {
                 List<String> changed = lines.stream().flatMap(it::apply).toList();
-                assertFalse(changed.equals(lines), () -> "remove this unused line from " + CONTRADICTIONS + ": " + entry);
+                assertFalse(
+                        changed.equals(lines), () -> "remove this unused line from " + CONTRADICTIONS + ": " + entry);
                 lines = changed;
             }
         }

@@ -89,7 +89,8 @@ public final class Specimens {
 
     private static List<?> records(Class<?> type) {
         List<RecordComponent> components = List.of(type.getRecordComponents());
-        Class<?>[] parameters = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Class<?>[] parameters =
+                components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
         Constructor<?> constructor = assertDoesNotThrow(() -> type.getDeclaredConstructor(parameters));
         constructor.setAccessible(true);
         return combine(

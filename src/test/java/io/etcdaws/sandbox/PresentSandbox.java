@@ -14,10 +14,12 @@ public final class PresentSandbox {
 
     public static List<String> commands() {
         List<String> words = Literals.in("sandbox", "[a-z?]+");
-        Stream<String> verbs = Stream.concat(Stream.of(SandboxCommand.Verb.values()).map(String::valueOf), words.stream());
+        Stream<String> verbs =
+                Stream.concat(Stream.of(SandboxCommand.Verb.values()).map(String::valueOf), words.stream());
         Stream<String> stories = Stream.of(Story.values()).map(story -> "story " + story);
         Stream<String> commands = Stream.concat(verbs.flatMap(PresentSandbox::forms), stories);
-        return Stream.concat(commands.filter(PresentSandbox::isAccepted), nodeNames(words)).toList();
+        return Stream.concat(commands.filter(PresentSandbox::isAccepted), nodeNames(words))
+                .toList();
     }
 
     /** A command that accepts any word is only listed with one. */
