@@ -68,6 +68,8 @@ public final class Samples {
                 .with("joinAs", joinAs)
                 .with("removeAfter", removeAfter)
                 .with("givenUp", givenUp)
+                // As on the nodes that etcd-aws setup installs.
+                .with("uniqueToken", true)
                 .with("periodic", periodic)
                 .build();
     }

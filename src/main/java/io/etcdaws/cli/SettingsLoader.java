@@ -50,7 +50,7 @@ record SettingsLoader(SettingsReader reader) {
         requireShortScanAge(policy);
         return new Settings(
                 policy,
-                peersFile(etcd, dataDirectory),
+                peersFile(etcd, dataDirectory, policy),
                 changeCommand(),
                 dataDirectory,
                 etcd,
@@ -90,6 +90,7 @@ record SettingsLoader(SettingsReader reader) {
                 invocation.givenUp(),
                 invocation.overrulesTag(),
                 reader.text("etcd.cluster-token"),
+                reader.flag("peers-file.unique-token") || reader.flag("peers-file.extended"),
                 invocation.usesPeriodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
@@ -115,7 +116,7 @@ record SettingsLoader(SettingsReader reader) {
                 .map(words -> new ChangeCommand(words, timeout, reader.path("peers-file.path")));
     }
 
-    private PeersFileSettings peersFile(EtcdSettings etcd, DataDirectoryPart dataDirectory) {
+    private PeersFileSettings peersFile(EtcdSettings etcd, DataDirectoryPart dataDirectory, Policy policy) {
         PeersFileSettings settings = new PeersFileSettings(
                 reader.path("peers-file.path"),
                 reader.choice("peers-file.format", PeersFileFormat.class),
@@ -123,17 +124,18 @@ record SettingsLoader(SettingsReader reader) {
                 etcd.clientScheme(),
                 etcd.clientPort(),
                 dataDirectory.configured() ? Optional.of(dataDirectory.path()) : Optional.empty());
-        requireExpressible(settings);
+        requireExpressible(settings, policy);
         return settings;
     }
 
     /** Finds problems before this node is added to the cluster. */
-    private void requireExpressible(PeersFileSettings settings) {
+    private static void requireExpressible(PeersFileSettings settings, Policy policy) {
+        boolean writesToken = policy.uniqueToken() || policy.givenUp().isPresent();
         InitialCluster any = new InitialCluster(
                 InitialCluster.State.NEW,
                 "i-00000000",
                 List.of(new InitialCluster.Entry("i-00000000", "http://10.0.0.1:2380")),
-                reader.text("etcd.cluster-token"),
+                writesToken ? policy.clusterToken() : "",
                 false);
         try {
             PeersFileContent.of(any, settings);

@@ -74,6 +74,8 @@ record Forming(Observation observation, Policy policy) {
         }
         ClusterId cluster = forming.get(0).cluster();
         return Optional.of(InitialClusters.tokenOf(cluster, members, observation, policy)
+                .filter(token -> !EtcdsOwnToken.mayBe(token, policy))
+                .or(() -> EtcdsOwnToken.applies(policy, predecessor()) ? Optional.of("") : Optional.empty())
                 .<Decision>map(token -> new WritePeersFile(
                         InitialClusters.toFormWith(members, token, observation),
                         RULE.because("other nodes are forming a cluster with this node", evidence)))
@@ -144,7 +146,7 @@ record Forming(Observation observation, Policy policy) {
             return Optional.empty();
         }
         ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
-        Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get());
+        Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
         String fix = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
                 + " group's tag (group.cluster-tag) to \"" + tag + "\"";
         boolean refused = observation.continuity().tagRefused();
@@ -301,7 +303,9 @@ record Forming(Observation observation, Policy policy) {
         Optional<String> old = predecessor().or(this::overruledCluster);
         String history =
                 old.map(id -> "--force-new-cluster gave up cluster " + id).orElse("it has never had a cluster");
-        Reason reason = RULE.because("no etcd runs in the group, and " + history, evidence);
-        return new WritePeersFile(InitialClusters.toForm(observation, policy, old), reason);
+        String why = "no etcd runs in the group, and " + history + EtcdsOwnToken.remark(policy, predecessor());
+        InitialCluster file = InitialClusters.toForm(observation, policy, old);
+        return new WritePeersFile(
+                EtcdsOwnToken.applies(policy, predecessor()) ? file.withoutToken() : file, RULE.because(why, evidence));
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param state whether etcd forms a cluster or joins one
  * @param name this node's member name
  * @param entries the members with their peer URLs, sorted by name; a member with several URLs has several entries
- * @param token the token of a new cluster; empty otherwise
+ * @param token the token of a new cluster; empty otherwise, or if etcd uses its own
  * @param proxy whether this node is not a member
  */
 public record InitialCluster(State state, String name, List<Entry> entries, String token, boolean proxy) {
@@ -31,5 +31,9 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
         entries = entries.stream()
                 .sorted(Comparator.comparing(Entry::name).thenComparing(Entry::peerUrl))
                 .toList();
+    }
+
+    InitialCluster withoutToken() {
+        return new InitialCluster(state, name, entries, "", proxy);
     }
 }

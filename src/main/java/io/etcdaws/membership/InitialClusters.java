@@ -72,7 +72,8 @@ final class InitialClusters {
     /** The original list and token of the cluster. An etcd without data cannot form another cluster with it. */
     static InitialCluster toFormAgain(ClusterView view, Observation observation, Policy policy) {
         String token = tokenOf(view.id(), view.members(), observation, policy).orElse(policy.clusterToken());
-        return adopted(view.members(), Self.in(view, observation), token, observation);
+        InitialCluster file = adopted(view.members(), Self.in(view, observation), token, observation);
+        return EtcdsOwnToken.mayBe(token, policy) ? file.withoutToken() : file;
     }
 
     /** The list of a cluster that is forming, and lists this node. */

@@ -8,6 +8,7 @@ import java.util.Optional;
  *
  * @param givenUp the cluster that {@code --force-new-cluster} gives up
  * @param overrulesTag whether {@code --force-new-cluster} names no cluster. The group's tag then does not keep this node from forming one
+ * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
  * @param periodic the settings of periodic mode; empty in other modes
  */
 public record Policy(
@@ -21,6 +22,7 @@ public record Policy(
         Optional<String> givenUp,
         boolean overrulesTag,
         String clusterToken,
+        boolean uniqueToken,
         Optional<Periodic> periodic) {
     /**
      * The settings of periodic mode.

@@ -38,6 +38,7 @@ final class SettingsTest {
             peers-file.path               | /run/peers            | peersFile.path                 | /etc/sysconfig/etcd-peers -> /run/peers
             peers-file.format             | etcd-yaml             | peersFile.format               | systemd -> etcd-yaml
             peers-file.extended           | true                  | peersFile.extended             | false -> true
+            peers-file.unique-token       | true                  | policy.uniqueToken             | false -> true
             peers-file.on-change          | reload 'the proxy'    | changeCommand.argv             | none -> [reload, the proxy]
             peers-file.on-change-timeout  | 8s                    | changeCommand.deadline         | none -> PT8S
                                           |                       | changeCommand.peersFile        | none -> /run/peers
@@ -204,6 +205,10 @@ final class SettingsTest {
             AWS_DEFAULT_REGION=us-east-1 | aws.region | us-east-1
             AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 | aws.metadataEndpoint | http://[fd00:ec2::254]
             AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE=IPv6 AWS_EC2_METADATA_SERVICE_ENDPOINT=http://a:1/ | aws.metadataEndpoint | http://a:1/
+            # Each of these alone gives a unique token. A token that stays out of the peers file may be any text.
+            ETCD_AWS_PEERS_FILE_EXTENDED=true | policy.uniqueToken | true
+            ETCD_AWS_PEERS_FILE_UNIQUE_TOKEN=true | policy.uniqueToken | true
+            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | policy.clusterToken | two words
             # An empty variable is not set.
             ETCD_AWS_ETCD_DATA_DIR= | dataDirectory.configured | false
             ETCD_AWS_ETCD_API=" " ETCD_CURLOPTS= | etcd.api | AUTO
@@ -325,7 +330,8 @@ final class SettingsTest {
             # Member and proxy at once.
             PROXY_ASG=a ETCD_AWS_GROUP_NAME=a | environment variable ETCD_AWS_GROUP_NAME.*environment variable PROXY_ASG
             # The peers file could not be written, which must be found before any change.
-            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | ETCD_INITIAL_CLUSTER_TOKEN
+            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" ETCD_AWS_PEERS_FILE_EXTENDED=true | ETCD_INITIAL_CLUSTER_TOKEN
+            ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" ETCD_AWS_PEERS_FILE_UNIQUE_TOKEN=true | ETCD_INITIAL_CLUSTER_TOKEN
             # An answer would confirm itself.
             ETCD_AWS_AWS_SCAN_MAX_AGE=10s | etcd-aws.aws.scan-max-age
             """)
