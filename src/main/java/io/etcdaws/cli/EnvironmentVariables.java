@@ -1,5 +1,6 @@
 package io.etcdaws.cli;
 
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,9 @@ import java.util.TreeMap;
  * variables count as not set.
  */
 final class EnvironmentVariables {
+    static final String ETCD_DATA_DIR = "ETCD_DATA_DIR";
+
+    private static final String ETCD_WAL_DIR = "ETCD_WAL_DIR";
     private static final String PREFIX = "ETCD_AWS_";
 
     /** Other variables and their keys; later ones override earlier ones. */
@@ -20,8 +24,8 @@ final class EnvironmentVariables {
             Map.entry("AWS_REGION", "aws.region"),
             Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT", "metadata.endpoint"),
             Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", "metadata.endpoint-mode"),
-            Map.entry("ETCD_DATA_DIR", "etcd.data-dir"),
-            Map.entry("ETCD_WAL_DIR", "etcd.wal-dir"),
+            Map.entry(ETCD_DATA_DIR, "etcd.data-dir"),
+            Map.entry(ETCD_WAL_DIR, "etcd.wal-dir"),
             Map.entry("ETCD_CLIENT_PORT", "etcd.client-port"),
             Map.entry("ETCD_SERVER_PORT", "etcd.peer-port"),
             Map.entry("ETCD_CLIENT_SCHEME", "etcd.client-scheme"),
@@ -74,8 +78,17 @@ final class EnvironmentVariables {
         return environment.getOrDefault(variable, "").strip();
     }
 
-    private static String origin(String variable) {
+    static String origin(String variable) {
         return "environment variable " + variable;
+    }
+
+    /**
+     * Whether etcd's own variable names a directory that does not exist here. A container may have it at another path, so
+     * the configuration file then counts.
+     */
+    static boolean namesUnseenDirectory(GivenValue given) {
+        return Set.of(origin(ETCD_DATA_DIR), origin(ETCD_WAL_DIR)).contains(given.origin())
+                && !new File(given.value()).isDirectory();
     }
 
     /** etcd-aws-cluster accepted any text as yes. */

@@ -33,6 +33,7 @@ final class MachineFiles implements LocalFiles {
     private final StartLock lock;
     private final CredentialFiles credentials;
     private final Consumer<Credentials> renewed;
+    private volatile Optional<String> warned = Optional.empty();
 
     /** The consumer receives the credentials whenever they are read. */
     MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
@@ -65,7 +66,10 @@ final class MachineFiles implements LocalFiles {
 
     private Contents found(Optional<Condition> expiring) {
         EtcdData.Inspection inspection = data.inspect();
-        inspection.warning().ifPresent(log::warn);
+        if (!inspection.warning().equals(warned)) {
+            inspection.warning().ifPresent(log::warn);
+            warned = inspection.warning();
+        }
         return new Contents(
                 inspection.directory(),
                 peersFile.content(),

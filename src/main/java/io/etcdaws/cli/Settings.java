@@ -43,10 +43,14 @@ public record Settings(
         Config libraries,
         List<String> warnings) {
 
-    /** etcd's data directory, and whether the operator has set it. */
-    public record DataDirectoryPart(Path path, boolean configured, Optional<Path> log) {
+    /** etcd's data directory, and who has named it. */
+    public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {
+        boolean configured() {
+            return origin != EtcdData.Origin.DEFAULT;
+        }
+
         EtcdData data() {
-            return new EtcdData(path, configured, log);
+            return new EtcdData(path, origin, log);
         }
     }
 

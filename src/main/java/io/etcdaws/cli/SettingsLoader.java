@@ -9,6 +9,7 @@ import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.membership.InitialCluster;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.peersfile.ChangeCommand;
+import io.etcdaws.peersfile.EtcdData.Origin;
 import io.etcdaws.peersfile.InexpressibleException;
 import io.etcdaws.peersfile.PeersFileContent;
 import io.etcdaws.peersfile.PeersFileFormat;
@@ -44,8 +45,7 @@ record SettingsLoader(SettingsReader reader) {
     Settings load(Invocation invocation) {
         ReconcileSettings reconcile = reconcile(invocation.mode());
         EtcdSettings etcd = etcd();
-        DataDirectoryPart dataDirectory = new DataDirectoryPart(
-                reader.path("etcd.data-dir"), reader.isGiven("etcd.data-dir"), reader.optionalPath("etcd.wal-dir"));
+        DataDirectoryPart dataDirectory = dataDirectory();
         Policy policy = policy(etcd, invocation);
         requireShortScanAge(policy);
         return new Settings(
@@ -62,6 +62,13 @@ record SettingsLoader(SettingsReader reader) {
                 new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", OutputFormat.class)),
                 reader.libraries(),
                 warnings(etcd, policy, reconcile.timeout()));
+    }
+
+    private DataDirectoryPart dataDirectory() {
+        String key = "etcd.data-dir";
+        Origin given = reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : Origin.SETTING;
+        return new DataDirectoryPart(
+                reader.path(key), reader.isGiven(key) ? given : Origin.DEFAULT, reader.optionalPath("etcd.wal-dir"));
     }
 
     private ReconcileSettings reconcile(Mode mode) {

@@ -30,6 +30,10 @@ record SettingsReader(Config given, Config merged) {
         return given.hasPath(full(key)) && isSet(key);
     }
 
+    boolean comesFrom(String key, String variable) {
+        return merged.getValue(full(key)).origin().description().equals(EnvironmentVariables.origin(variable));
+    }
+
     String text(String key) {
         return require(key, optionalText(key), "some text");
     }

@@ -52,9 +52,13 @@ final class SettingsSources {
         Optional<Path> file = invocation.value(Option.CONFIG, Path.class);
         Config given = file.map(this::readFile).orElseGet(ConfigFactory::empty);
         for (GivenValue value : values) {
-            given = ConfigValueFactory.fromAnyRef(value.value(), value.origin())
-                    .atPath(ROOT + "." + value.key())
-                    .withFallback(given);
+            String path = ROOT + "." + value.key();
+            boolean inFile = given.hasPath(path) && !given.getString(path).isBlank();
+            if (!(inFile && EnvironmentVariables.namesUnseenDirectory(value))) {
+                given = ConfigValueFactory.fromAnyRef(value.value(), value.origin())
+                        .atPath(path)
+                        .withFallback(given);
+            }
         }
         return new SettingsReader(given, given.withFallback(defaults));
     }

@@ -17,7 +17,7 @@ public record DataDirectory(Content content, Optional<Identity> identity, Option
         WITHOUT_LOG,
         /** The directory is configured and contains no data. */
         EMPTY,
-        /** The default directory contains no data. The data may be elsewhere, so this never counts as empty. */
+        /** No data is visible, but it may be elsewhere. So this never counts as empty. */
         UNKNOWN
     }
 

@@ -103,7 +103,7 @@ public final class Describe {
             case HOLDS_DATA -> known.orElse("data whose member id cannot be read") + written;
             case WITHOUT_LOG -> "data without a write-ahead log" + written;
             case EMPTY -> "no data";
-            case UNKNOWN -> "no data in the default directory";
+            case UNKNOWN -> "no data that etcd-aws can see";
         };
     }
 

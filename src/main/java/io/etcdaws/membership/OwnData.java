@@ -71,8 +71,8 @@ public final class OwnData {
             return Optional.empty();
         }
         return Optional.of(new Refuse(
-                "if etcd keeps its log in another directory, set etcd.wal-dir. If a disk is not mounted,"
-                        + " mount it. If the log is lost, move etcd's member directory away; the node then"
+                "if etcd keeps its log in another directory, set etcd.wal-dir (ETCD_WAL_DIR). If that is not mounted,"
+                        + " also in the container of etcd-aws, mount it. If the log is lost, move etcd's member directory away; the node then"
                         + " joins as a new member",
                 Rule.REFUSE_DATA_WITHOUT_LOG.because(
                         "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));

@@ -42,27 +42,36 @@ public final class EtcdData {
      */
     public record Inspection(DataDirectory directory, Optional<String> warning) {}
 
+    /** Who has named the directory. This decides whether one without data is empty. */
+    public enum Origin {
+        /** Nobody. The data may be anywhere. */
+        DEFAULT,
+        /** etcd's own variable. A container may have inherited it without the directory. */
+        ETCD_VARIABLE,
+        /** The operator, in a setting of etcd-aws. */
+        SETTING
+    }
+
     private final Path path;
-    private final boolean configured;
+    private final Origin origin;
     private final Path member;
     private final Path log;
 
     /**
      * Creates the data of a directory.
      *
-     * @param configured whether the operator set the path
      * @param log the directory of the write-ahead log, if it is another one
      */
-    public EtcdData(Path path, boolean configured, Optional<Path> log) {
+    public EtcdData(Path path, Origin origin, Optional<Path> log) {
         this.path = path;
-        this.configured = configured;
+        this.origin = origin;
         this.member = path.resolve(MEMBER);
         this.log = log.orElseGet(() -> member.resolve("wal"));
     }
 
     /**
-     * The directory holds data if it contains {@code member} or a write-ahead log. It is empty if the operator set the
-     * path and it, and its subdirectories, contain neither, or only the files of an etcd that exited before it became a
+     * The directory holds data if it contains {@code member} or a write-ahead log. It is empty if it is known to be
+     * etcd's and it, and its subdirectories, contain neither, or only the files of an etcd that exited before it became a
      * member.
      */
     public Inspection inspect() {
@@ -99,9 +108,14 @@ public final class EtcdData {
     }
 
     private Inspection foundNothing() {
-        return configured
-                ? found(Content.EMPTY, Optional.empty())
-                : new Inspection(DataDirectory.UNKNOWN, Optional.empty());
+        // A read-only directory may be a mount point in a container's image.
+        if (origin == Origin.ETCD_VARIABLE && !Files.isWritable(path)) {
+            return unknown("of ETCD_DATA_DIR is missing or read-only here, so a lost disk is not recognized. If etcd-aws"
+                    + " sees the same files as etcd, set ETCD_AWS_ETCD_DATA_DIR, too");
+        }
+        return origin == Origin.DEFAULT
+                ? new Inspection(DataDirectory.UNKNOWN, Optional.empty())
+                : found(Content.EMPTY, Optional.empty());
     }
 
     private Inspection unknown(String problem) {
@@ -156,7 +170,7 @@ public final class EtcdData {
         if (Files.isSymbolicLink(path)) {
             return unknown("is a broken symbolic link. Is its disk mounted?");
         }
-        return new Inspection(configured ? DataDirectory.EMPTY : DataDirectory.UNKNOWN, Optional.empty());
+        return foundNothing();
     }
 
     /**

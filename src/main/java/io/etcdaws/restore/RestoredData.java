@@ -43,7 +43,7 @@ final class RestoredData {
 
     RestoredData(Path directory, EtcdTool tool, Policy policy) {
         this.directory = directory;
-        this.etcdData = new EtcdData(directory, true, Optional.empty());
+        this.etcdData = new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty());
         this.tool = tool;
         this.policy = policy;
     }
@@ -98,7 +98,7 @@ final class RestoredData {
     /** The cluster that a member's database belongs to, as its write-ahead log says. */
     Optional<ClusterId> clusterOf(Path database) {
         Path log = database.resolveSibling("../wal").normalize();
-        return new EtcdData(directory, true, Optional.of(log))
+        return new EtcdData(directory, EtcdData.Origin.SETTING, Optional.of(log))
                 .inspect()
                 .directory()
                 .identity()

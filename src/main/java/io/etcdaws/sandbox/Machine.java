@@ -228,6 +228,7 @@ final class Machine {
         environment.put("ETCD_AWS_RECONCILE_INTERVAL", "3s");
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
         environment.put("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "20s");
+        environment.put("ETCD_AWS_ETCD_DATA_DIR", data().toString());
         environment.put("ETCD_DATA_DIR", data().toString());
         environment.put("ETCD_LISTEN_CLIENT_URLS", etcdUrl());
         environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl());

@@ -9,6 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
+import io.etcdaws.cli.Settings.DataDirectoryPart;
+import io.etcdaws.peersfile.EtcdData.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +45,7 @@ final class SettingsTest {
             peers-file.on-change-timeout  | 8s                    | changeCommand.deadline         | none -> PT8S
                                           |                       | changeCommand.peersFile        | none -> /run/peers
             etcd.data-dir                 | /mnt/etcd             | dataDirectory.path             | /var/lib/etcd -> /mnt/etcd
-                                          |                       | dataDirectory.configured       | false -> true
+                                          |                       | dataDirectory.origin           | DEFAULT -> SETTING
                                           |                       | peersFile.dataDirectory        | none -> /mnt/etcd
             etcd.wal-dir                  | /mnt/wal              | dataDirectory.log              | none -> /mnt/wal
             etcd.client-scheme            | https                 | etcd.clientScheme              | http -> https
@@ -209,8 +211,12 @@ final class SettingsTest {
             ETCD_AWS_PEERS_FILE_EXTENDED=true | policy.uniqueToken | true
             ETCD_AWS_PEERS_FILE_UNIQUE_TOKEN=true | policy.uniqueToken | true
             ETCD_AWS_ETCD_CLUSTER_TOKEN="two words" | policy.clusterToken | two words
+            # etcd's own variable is not a statement about what etcd-aws can see.
+            ETCD_DATA_DIR=/mnt/etcd | dataDirectory.origin | ETCD_VARIABLE
+            ETCD_DATA_DIR=/mnt/etcd | dataDirectory.path | /mnt/etcd
+            ETCD_DATA_DIR=/mnt/etcd ETCD_AWS_ETCD_DATA_DIR=/mnt/etcd | dataDirectory.origin | SETTING
             # An empty variable is not set.
-            ETCD_AWS_ETCD_DATA_DIR= | dataDirectory.configured | false
+            ETCD_AWS_ETCD_DATA_DIR= | dataDirectory.origin | DEFAULT
             ETCD_AWS_ETCD_API=" " ETCD_CURLOPTS= | etcd.api | AUTO
             # Without files, https trusts the certificates of the runtime.
             ETCD_CLIENT_SCHEME=https | etcd.caFile | none
@@ -226,6 +232,23 @@ final class SettingsTest {
 
         assertTrue(fromFile.dataDirectory().configured());
         assertTrue(fromEnvironment.dataDirectory().configured());
+    }
+
+    @Test
+    void etcdsOwnVariablesOverrideTheFileOnlyWithDirectoriesThatExistHere() throws IOException {
+        Path file = file("etcd-aws.etcd { data-dir = /mounted/data, wal-dir = /mounted/wal }");
+        Invocation invocation = MainTest.invocation("--config " + file);
+        String unseen = directory.resolve("unseen").toString();
+        String seen = directory.toString();
+
+        assertEquals(
+                new DataDirectoryPart(Path.of("/mounted/data"), Origin.SETTING, Optional.of(Path.of("/mounted/wal"))),
+                Settings.load(invocation, Map.of("ETCD_DATA_DIR", unseen, "ETCD_WAL_DIR", unseen))
+                        .dataDirectory());
+        assertEquals(
+                new DataDirectoryPart(directory, Origin.ETCD_VARIABLE, Optional.of(directory)),
+                Settings.load(invocation, Map.of("ETCD_DATA_DIR", seen, "ETCD_WAL_DIR", seen))
+                        .dataDirectory());
     }
 
     @Test

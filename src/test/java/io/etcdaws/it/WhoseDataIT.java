@@ -119,7 +119,7 @@ class WhoseDataIT extends WholeProgramTest {
     @EnumSource
     void dataInUseIsNeverSetAside(Etcd version) {
         LabNode node = groupOf(1, version).serving().node(0);
-        EtcdData data = new EtcdData(node.dataDirectory(), true, Optional.empty());
+        EtcdData data = new EtcdData(node.dataDirectory(), EtcdData.Origin.SETTING, Optional.empty());
 
         assertThrows(IOException.class, () -> data.setAside(Instant.now()));
         assertEquals(0, node.dataSetAside());

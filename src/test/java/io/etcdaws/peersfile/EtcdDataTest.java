@@ -10,6 +10,7 @@ import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.DataDirectory.Identity;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.MemberId;
+import io.etcdaws.peersfile.EtcdData.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,29 @@ final class EtcdDataTest {
     }
 
     @Test
+    void theDirectoryOfEtcdsOwnVariableIsUnknownUntilItExistsHere() throws IOException {
+        EtcdData data = new EtcdData(directory.resolve("data"), Origin.ETCD_VARIABLE, Optional.empty());
+        assertEquals(DataDirectory.UNKNOWN, data.inspect().directory());
+        assertTrue(data.inspect().warning().orElseThrow().contains("set ETCD_AWS_ETCD_DATA_DIR"));
+
+        Files.createDirectory(directory.resolve("data"));
+        assertEquals(new EtcdData.Inspection(DataDirectory.EMPTY, Optional.empty()), data.inspect());
+    }
+
+    @Test
+    void aLogDirectoryThatIsNotVisibleNeverMakesDataEmpty() throws IOException {
+        Optional<Path> unseen = Optional.of(directory.resolve("unseen"));
+        assertEquals(
+                DataDirectory.UNKNOWN,
+                new EtcdData(directory, Origin.DEFAULT, unseen).inspect().directory());
+
+        Files.writeString(Files.createDirectories(directory.resolve("member/snap")).resolve("db"), "ccluster\0members");
+        assertEquals(
+                DataDirectory.Content.WITHOUT_LOG,
+                new EtcdData(directory, Origin.SETTING, unseen).inspect().directory().content());
+    }
+
+    @Test
     void isEmptyWhenEtcdEndedBeforeItWasAMember() throws IOException {
         Path database =
                 Files.createDirectories(directory.resolve("member/snap")).resolve("db");
@@ -70,7 +94,7 @@ final class EtcdDataTest {
         assertEquals(Optional.empty(), found(directory, true).writtenOn());
 
         InstanceId instance = new InstanceId("i-0000000a");
-        new EtcdData(directory, true, Optional.empty()).claim(instance);
+        new EtcdData(directory, Origin.SETTING, Optional.empty()).claim(instance);
         assertEquals(Optional.of(instance), found(directory, true).writtenOn());
 
         // The note does not apply after another member's data replaces this data.
@@ -91,7 +115,7 @@ final class EtcdDataTest {
     @Test
     void findsKeysOfTheV2ApiInTheLatestState() throws IOException {
         Path states = Files.createDirectories(directory.resolve("member/snap"));
-        EtcdData data = new EtcdData(directory, true, Optional.empty());
+        EtcdData data = new EtcdData(directory, Origin.SETTING, Optional.empty());
         assertFalse(data.hasV2Keys());
 
         Files.writeString(states.resolve("0000000000000002-0000000000000005.snap"), "{\"Path\":\"/1/app\"}");
@@ -105,7 +129,7 @@ final class EtcdDataTest {
     void setsTheMemberAsideAndKeepsIt() throws IOException {
         Files.createDirectories(directory.resolve("member/wal"));
 
-        Path kept = new EtcdData(directory, true, Optional.empty()).setAside(Instant.parse("2026-01-02T03:04:05Z"));
+        Path kept = new EtcdData(directory, Origin.SETTING, Optional.empty()).setAside(Instant.parse("2026-01-02T03:04:05Z"));
 
         assertTrue(Files.isDirectory(kept.resolve("wal")), kept.toString());
         assertEquals(directory, kept.getParent());
@@ -119,7 +143,7 @@ final class EtcdDataTest {
         Files.createSymbolicLink(directory.resolve("link"), directory.resolve("not-mounted"));
         Files.createFile(directory.resolve("file"));
 
-        EtcdData.Inspection inspection = new EtcdData(directory.resolve(name), true, Optional.empty()).inspect();
+        EtcdData.Inspection inspection = new EtcdData(directory.resolve(name), Origin.SETTING, Optional.empty()).inspect();
         assertEquals(DataDirectory.UNKNOWN, inspection.directory());
         assertTrue(inspection.warning().orElseThrow().contains(words), inspection.toString());
     }
@@ -141,6 +165,6 @@ final class EtcdDataTest {
     }
 
     private static DataDirectory found(Path path, boolean configured) {
-        return new EtcdData(path, configured, Optional.empty()).inspect().directory();
+        return new EtcdData(path, configured ? Origin.SETTING : Origin.DEFAULT, Optional.empty()).inspect().directory();
     }
 }

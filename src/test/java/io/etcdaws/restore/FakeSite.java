@@ -74,7 +74,7 @@ final class FakeSite implements Site {
         }
         complete = othersConfirm || !complete;
         DataDirectory here =
-                new EtcdData(data, true, Optional.empty()).inspect().directory();
+                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()).inspect().directory();
         now = now.plusSeconds(20);
         Group group = new Group(
                 "etcd",
