@@ -3,6 +3,7 @@ package io.etcdaws.membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * serves. While a snapshot is being restored, it is {@code restoring CLUSTER on INSTANCE fenced INSTANCE INSTANCE
  * replaces OLD}; with {@code replacing}, that may end a cluster that serves.
  *
- * @param cluster the cluster's id, or any text that an operator wrote
+ * @param cluster the cluster's id, a name that an operator wrote, or the whole text if it is not {@link #isReadable readable}
  * @param replaced the clusters whose data must not be used any more, the latest first
  * @param forming whether the cluster has not served yet
  * @param restore the restore that is under way; the cluster is then forming, too
@@ -24,6 +25,16 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
     private static final String ON = " on ";
     private static final String FENCED = " fenced ";
     private static final String REPLACES = " replaces ";
+
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{1,16}");
+    private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]+");
+
+    /** Marks a later format, see docs/formats.md. */
+    private static final Pattern VERSION = Pattern.compile("(^|\\s)v[0-9]+(\\s|$)");
+
+    /** Text with an id, or with one of the words that a tag begins with, is more than an operator's name for a cluster. */
+    private static final Pattern MORE_THAN_A_NAME =
+            Pattern.compile("[0-9a-f]{12}|^([0-9a-f]+|forming|restoring|replacing)\\s");
 
     /** The longest value of a tag. */
     private static final int LONGEST = 256;
@@ -73,8 +84,21 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         return new ClusterTag(cluster.toString(), List.of(), false, Optional.empty());
     }
 
-    /** Reads the tag's value. */
+    /** Reads the tag's value. Of one that is not {@link #isReadable readable}, no part is interpreted. */
     public static ClusterTag parse(String text) {
+        ClusterTag tag = split(text.strip());
+        return tag.isReadable() ? tag : new ClusterTag(text.strip(), List.of(), false, Optional.empty());
+    }
+
+    /** Whether it has a format that this version knows. */
+    boolean isReadable() {
+        boolean isName =
+                WORD.matcher(cluster).matches() || !MORE_THAN_A_NAME.matcher(cluster).find();
+        return (forming ? ID.matcher(cluster).matches() : isName)
+                && !VERSION.matcher(toString()).find();
+    }
+
+    private static ClusterTag split(String text) {
         int at = text.indexOf(REPLACES);
         String present = at < 0 ? text : text.substring(0, at);
         List<String> replaced = at < 0
@@ -82,7 +106,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
                 : List.of(text.substring(at + REPLACES.length()).trim().split(" +"));
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
-        if ((replace || present.startsWith(RESTORING)) && on > 0) {
+        if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
             Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace);
             if (restore.isPresent()) {
                 return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);

@@ -32,7 +32,7 @@ public record Condition(Kind kind, String message, String fix) {
         MOVED_WITHOUT_QUORUM,
         /** etcd on this node waits for a cluster that can no longer form. */
         VOID_BOOTSTRAP,
-        /** The group's tag names another cluster than the one that serves. */
+        /** The group's tag names another cluster than the one that serves, or cannot be read. */
         TAG_DIFFERS,
         /** AWS does not allow the tag to be written. */
         TAG_REFUSED,

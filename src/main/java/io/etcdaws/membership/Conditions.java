@@ -54,6 +54,7 @@ public final class Conditions {
         checkFewZones();
         checkVoidBootstrap();
         checkTagRefused();
+        checkTagReadable();
         checkEtcdHangs();
         if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
@@ -299,9 +300,14 @@ public final class Conditions {
 
     private void checkTag(ClusterView view) {
         group.clusterTag()
-                .filter(tag -> !tag.names(view.id()))
+                .filter(tag -> tag.isReadable() && !tag.names(view.id()))
                 .ifPresent(tag -> add(
                         Kind.TAG_DIFFERS, Describe.tagDiffers(tag, view.id()), Describe.toChangeTag(tag, view.id())));
+    }
+
+    private void checkTagReadable() {
+        UnknownFormat.ofTag(group.clusterTag())
+                .ifPresent(refusal -> add(Kind.TAG_DIFFERS, refusal.reason().why(), refusal.fix()));
     }
 
     private void checkTagRefused() {

@@ -8,8 +8,10 @@ import java.util.Optional;
  * @param content whether there is any
  * @param identity the member that the data belongs to; empty if it cannot be read
  * @param writtenOn the instance on which etcd last used this data; empty if no note says so
+ * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
  */
-public record DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
+public record DataDirectory(
+        Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn, Optional<String> unreadableNote) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -32,12 +34,20 @@ public record DataDirectory(Content content, Optional<Identity> identity, Option
     public static final DataDirectory UNIDENTIFIED =
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
+    public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
+        this(content, identity, writtenOn, Optional.empty());
+    }
+
     public static DataDirectory of(MemberId member, ClusterId cluster) {
         return new DataDirectory(Content.HOLDS_DATA, Optional.of(new Identity(member, cluster)), Optional.empty());
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
         return new DataDirectory(content, identity, Optional.of(instance));
+    }
+
+    public DataDirectory withUnreadableNote(String problem) {
+        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem));
     }
 
     public boolean holdsData() {

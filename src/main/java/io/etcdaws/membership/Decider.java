@@ -54,6 +54,7 @@ public final class Decider {
             case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
             case RESTORE_SNAPSHOT -> Restoring.decide(found, observation, policy);
             case LEAVE_CLUSTER -> Leaving.decideIfTerminating(found, observation, policy);
+            case REFUSE_UNKNOWN_FORMAT -> UnknownFormat.decide(found, observation);
             case REFUSE_DATA_WITHOUT_LOG -> OwnData.refuseDataWithoutLog(observation.dataDirectory());
             case REFUSE_COPIED_DATA ->
                 OwnData.stopDuplicateMember(observation, policy).or(() -> OwnData.refuseCopiedData(observation));

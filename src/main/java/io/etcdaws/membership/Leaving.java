@@ -137,6 +137,7 @@ public final class Leaving {
     private boolean mayStartData() {
         return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
                 && OwnData.refuseCopiedData(observation).isEmpty()
+                && UnknownFormat.in(observation).isEmpty()
                 && observation
                         .dataDirectory()
                         .cluster()

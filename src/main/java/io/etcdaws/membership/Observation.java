@@ -164,10 +164,11 @@ public record Observation(
         return ownEtcd() instanceof PeerState.Silent silent && !silent.equals(PeerState.Silent.NOT_ASKED);
     }
 
-    /** The member id of this node, from its data or else from the etcd at its address. Copied data does not count. */
+    /** The member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
     Optional<DataDirectory.Identity> identity() {
-        Optional<DataDirectory.Identity> ofData =
-                dataDirectory.copiedFrom(self.id()).isPresent() ? Optional.empty() : dataDirectory.identity();
+        boolean mayBeCopy = dataDirectory.copiedFrom(self.id()).isPresent()
+                || dataDirectory.unreadableNote().isPresent();
+        Optional<DataDirectory.Identity> ofData = mayBeCopy ? Optional.empty() : dataDirectory.identity();
         return ofData.or(() -> ownEtcd() instanceof Serving serving
                 ? Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()))
                 : Optional.empty());

@@ -36,6 +36,10 @@ public final class OwnData {
 
     /** Decides without asking a peer; empty if peers must be asked first. */
     public static Optional<Decision> decideWithoutPeers(Known known, Policy policy) {
+        Optional<Refuse> unreadable = UnknownFormat.ofNote(known.data());
+        if (unreadable.isPresent()) {
+            return Optional.of(unreadable.get());
+        }
         if (!known.data().holdsData()) {
             return refuseDataWithoutLog(known.data());
         }
@@ -80,7 +84,7 @@ public final class OwnData {
 
     private static boolean mayBeReplaced(DataDirectory data, ClusterTag tag) {
         boolean replacesAny = !tag.replaced().isEmpty() || tag.restore().isPresent();
-        return data.cluster().map(tag::replaces).orElse(replacesAny);
+        return !tag.isReadable() || data.cluster().map(tag::replaces).orElse(replacesAny);
     }
 
     /**
@@ -166,7 +170,7 @@ public final class OwnData {
 
     static String fixOfCopy(String origin) {
         return "move etcd's member directory away; the node then joins as a new member. Only if the disk itself was moved here,"
-                + " terminate " + origin + " and delete the file etcd-aws-instance beside the data instead";
+                + " terminate " + origin + " and delete the file " + InstanceNote.FILE + " beside the data instead";
     }
 
     private static Decision refuseCopyFrom(String origin, DataDirectory data) {

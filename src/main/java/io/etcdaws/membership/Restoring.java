@@ -50,7 +50,8 @@ public final class Restoring {
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
                         + ", which replaces all data of this group",
                 observation);
-        return OwnData.refuseDataWithoutLog(observation.dataDirectory())
+        return UnknownFormat.decide(found, observation)
+                .or(() -> OwnData.refuseDataWithoutLog(observation.dataDirectory()))
                 .or(() -> OwnData.refuseCopiedData(observation))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));

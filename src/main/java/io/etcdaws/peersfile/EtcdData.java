@@ -4,6 +4,7 @@ import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.DataDirectory.Content;
 import io.etcdaws.membership.DataDirectory.Identity;
 import io.etcdaws.membership.InstanceId;
+import io.etcdaws.membership.InstanceNote;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -28,9 +29,6 @@ import java.util.stream.Stream;
  * member, so every doubt counts as unknown.
  */
 public final class EtcdData {
-    /** A note in the data directory: the instance that last started etcd with it. */
-    static final String INSTANCE = "etcd-aws-instance";
-
     private static final String MEMBER = "member";
     private static final DateTimeFormatter DATED =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -104,7 +102,7 @@ public final class EtcdData {
     }
 
     private Inspection found(Content content, Optional<Identity> identity) {
-        return new Inspection(new DataDirectory(content, identity, writtenOn(identity)), Optional.empty());
+        return new Inspection(withNote(new DataDirectory(content, identity, Optional.empty())), Optional.empty());
     }
 
     private Inspection foundNothing() {
@@ -122,23 +120,22 @@ public final class EtcdData {
         return new Inspection(DataDirectory.UNKNOWN, Optional.of("the data directory " + path + " " + problem));
     }
 
-    /** Empty if the note is about other data, because the data may have been replaced. */
-    private Optional<InstanceId> writtenOn(Optional<Identity> identity) {
-        String[] note = readNote().split(" ", 2);
-        boolean ofOtherData = note.length > 1 && !identity.map(EtcdData::ids).equals(Optional.of(note[1]));
-        return ofOtherData ? Optional.empty() : InstanceId.fromName(note[0]);
-    }
-
-    private String readNote() {
+    private DataDirectory withNote(DataDirectory data) {
         try {
-            return Files.readString(path.resolve(INSTANCE)).strip();
+            return InstanceNote.read(readNote(), data);
+        } catch (AccessDeniedException e) {
+            return data.withUnreadableNote("is not readable for the user " + System.getProperty("user.name"));
         } catch (IOException e) {
-            return "";
+            return data.withUnreadableNote("cannot be read (" + e.getMessage() + ")");
         }
     }
 
-    private static String ids(Identity identity) {
-        return identity.member() + " " + identity.cluster();
+    private String readNote() throws IOException {
+        try {
+            return new String(Files.readAllBytes(path.resolve(InstanceNote.FILE)), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException e) {
+            return "";
+        }
     }
 
     private Inspection inspectWithoutMember() throws IOException {
@@ -175,7 +172,7 @@ public final class EtcdData {
 
     /**
      * Writes the note, so that copies of this data can be recognized. Does nothing if the directory is missing or not
-     * writable.
+     * writable, or if it has a note that cannot be read.
      */
     public void claim(InstanceId instance) {
         if (!Files.isDirectory(path)) {
@@ -184,12 +181,11 @@ public final class EtcdData {
         try {
             // The note also covers a member that starts now.
             Optional<Identity> identity = WriteAheadLog.in(log).identity();
-            String note = instance + identity.map(own -> " " + ids(own)).orElse("");
-            if (note.equals(readNote())) {
-                return;
+            String note = InstanceNote.text(instance, identity) + "\n";
+            if (!note.equals(readNote()) && withNote(DataDirectory.UNIDENTIFIED).unreadableNote().isEmpty()) {
+                // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
+                FilesystemPeersFile.replace(path.resolve(InstanceNote.FILE), note.getBytes(StandardCharsets.UTF_8));
             }
-            Path noted = Files.writeString(path.resolve(INSTANCE + ".new"), note + "\n");
-            Files.move(noted, path.resolve(INSTANCE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             // Without a note, etcd-aws asks the peers before the next start.
         }

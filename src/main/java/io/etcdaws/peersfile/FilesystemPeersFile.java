@@ -36,7 +36,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     @Override
     public Optional<String> content() {
         try {
-            return Optional.of(Files.readString(path)).filter(text -> !text.isEmpty());
+            return Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -120,7 +120,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
     }
 
-    private static void replace(Path target, byte[] content) throws IOException {
+    static void replace(Path target, byte[] content) throws IOException {
         Path temporary = createTemporary(target);
         try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
             Channels.newOutputStream(channel).write(content);

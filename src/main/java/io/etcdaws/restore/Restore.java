@@ -11,6 +11,7 @@ import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Policy;
 import io.etcdaws.membership.Restoring;
+import io.etcdaws.membership.UnknownFormat;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -87,7 +88,7 @@ public final class Restore {
     /** Restores the data, or finishes a restore that was interrupted. */
     public void run() throws CommandFailed, IOException {
         data.requireOwner();
-        Observation seen = site.observe();
+        Observation seen = observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
         Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, data.isPlaced(), seen));
         Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.mayResume(id, seen));
@@ -136,9 +137,16 @@ public final class Restore {
         return false;
     }
 
+    /** A restore ends at any step if it cannot read the tag or the note that it would overwrite. */
+    private Observation observe() throws CommandFailed {
+        Observation seen = site.observe();
+        refuse(UnknownFormat.in(seen));
+        return seen;
+    }
+
     /** The group as it is now, if a restore may begin in it. */
     private Observation requireMayBegin() throws CommandFailed {
-        Observation seen = site.observe();
+        Observation seen = observe();
         refuse(Restoring.mayBegin(seen, request.replace()));
         return seen;
     }
@@ -203,7 +211,7 @@ public final class Restore {
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
     private void saveReplaced() throws CommandFailed, IOException {
-        Observation seen = site.observe();
+        Observation seen = observe();
         Optional<Address> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
@@ -249,7 +257,7 @@ public final class Restore {
         Instant deadline = site.now().plus(request.timeout());
         Instant tagged = site.now();
         String told = "";
-        Observation seen = site.observe();
+        Observation seen = observe();
         Restoring.Start start = Restoring.mayStart(restored, seen);
         int answers = 1;
         while (!start.isAllowedAfter(answers)) {
@@ -284,7 +292,7 @@ public final class Restore {
                     deadline,
                     "a node can still start the old cluster. Gave up waiting for " + open
                             + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
-            seen = site.observe();
+            seen = observe();
             Restoring.Start next = Restoring.mayStart(restored, seen);
             answers = next.equals(start) ? answers + 1 : 1;
             start = next;
@@ -307,14 +315,14 @@ public final class Restore {
     private void finish(ClusterId restored) throws CommandFailed, IOException {
         Instant began = site.now();
         boolean reminded = false;
-        Observation seen = site.observe();
+        Observation seen = observe();
         while (!Restoring.servesHere(restored, seen)) {
             if (!reminded && site.now().isAfter(began.plus(TIME_TO_START))) {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
             pause(began.plus(request.timeout()), "etcd does not serve the restored data; see its log");
-            seen = site.observe();
+            seen = observe();
         }
         site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
         saveFirst(seen);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,9 +16,49 @@ class ClusterTagTest {
     private static final ClusterId THIRD = new ClusterId(0xc3);
 
     @ParameterizedTest
-    @ValueSource(strings = {"c1", "forming c2 replaces c1", "c3 replaces c2 c1", "an operator's own text"})
+    @ValueSource(
+            strings = {
+                "c1",
+                "forming c2 replaces c1",
+                "c3 replaces c2 c1",
+                "an operator's own text",
+                "prod-1",
+                "14841639068965178418",
+                "c2 replaces an operator's own text"
+            })
     void isWrittenAsItIsRead(String text) {
         assertEquals(text, ClusterTag.parse(text).toString());
+        assertTrue(ClusterTag.parse(text).isReadable());
+    }
+
+    @Test
+    void ignoresSpacesAroundTheValue() {
+        assertEquals(ClusterTag.of(FIRST), ClusterTag.parse(" c1 "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "c1 v2",
+                "v2 c1",
+                "v2 c2 replaces c1",
+                "c2 replaces c1 v2",
+                "forming c2 v2 replaces c1",
+                "restoring c2 on i-0000000a replaces c1 v13",
+                "c1 frozen",
+                "frozen cdf818194e3a8c32",
+                "cdf818194e3a8c32;epoch=3",
+                "c2 replaces",
+                "forming prod",
+                "restoring c2",
+                "restoring on i-0000000a",
+                "replacing c2 on i-0000000a witness i-0000000b replaces c1"
+            })
+    void interpretsNoPartOfALaterOrDamagedValue(String text) {
+        ClusterTag tag = ClusterTag.parse(text);
+
+        assertFalse(tag.isReadable());
+        assertEquals(new ClusterTag(text, List.of(), false, Optional.empty()), tag);
     }
 
     @Test

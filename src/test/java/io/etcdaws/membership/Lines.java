@@ -133,7 +133,7 @@ final class Lines {
 
     /**
      * {@code empty}, {@code unknown}, {@code holds-data} if its ids cannot be read, or {@code member 3 of c1}; then
-     * perhaps {@code written-on a}.
+     * perhaps {@code written-on a} or {@code unreadable-note}.
      */
     static DataDirectory data(String line) {
         List<String> words =
@@ -146,6 +146,9 @@ final class Lines {
             case "member" -> DataDirectory.of(MemberId.parseDecimal(words.get(1)), ClusterId.parseHex(words.get(3)));
             default -> throw new IllegalArgumentException("is none of holds-data, empty, unknown, member, without-log");
         };
+        if (words.contains("unreadable-note")) {
+            return InstanceNote.read("i-0000000a 1 c1 v2", data);
+        }
         int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.peersfile;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -101,6 +102,46 @@ final class EtcdDataTest {
         writeLog(Samples.writeAheadLog(1));
         assertTrue(found(directory, true).identity().isPresent());
         assertEquals(Optional.empty(), found(directory, true).writtenOn());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "i-0000000b 69b38ac7138de88d 31c6e9f19e0fb0d9 v2\n",
+                "i-0000000b 69b38ac7138de88d 31c6e9f19e0fb0d9\nvolume=vol-1\n",
+                "i-0000000b 69b38ac7138de88d\n",
+                "v2 i-0000000b\n",
+                "i-00",
+                "\u00ff\u00fe"
+            })
+    void neitherIgnoresNorOverwritesANoteThatItCannotRead(String text) throws IOException {
+        writeLog(Samples.writeAheadLog(0));
+        Path note = Files.writeString(directory.resolve("etcd-aws-instance"), text, ISO_8859_1);
+
+        new EtcdData(directory, Origin.SETTING, Optional.empty()).claim(new InstanceId("i-0000000a"));
+
+        assertTrue(found(directory, true).unreadableNote().orElseThrow().startsWith("contains"));
+        assertEquals(text, Files.readString(note, ISO_8859_1));
+    }
+
+    @Test
+    void aNoteThatCannotBeOpenedIsNotAbsent() throws IOException {
+        writeLog(Samples.writeAheadLog(0));
+        Files.createDirectory(directory.resolve("etcd-aws-instance"));
+
+        assertTrue(found(directory, true).unreadableNote().orElseThrow().startsWith("cannot be read"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 45})
+    void replacesANoteThatAPowerFailureHasLeftWithoutContent(int zeroBytes) throws IOException {
+        writeLog(Samples.writeAheadLog(0));
+        Path note = Files.write(directory.resolve("etcd-aws-instance"), new byte[zeroBytes]);
+        assertEquals(Optional.empty(), found(directory, true).unreadableNote());
+
+        new EtcdData(directory, Origin.SETTING, Optional.empty()).claim(new InstanceId("i-0000000a"));
+
+        assertEquals("i-0000000a 69b38ac7138de88d 31c6e9f19e0fb0d9\n", Files.readString(note));
     }
 
     @Test

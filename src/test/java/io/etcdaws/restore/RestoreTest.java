@@ -96,6 +96,26 @@ class RestoreTest {
     }
 
     @Test
+    void overwritesNeitherATagNorANoteThatItCannotRead() throws IOException {
+        replace = true;
+        site.tag = "c1 v2";
+        assertRefused("tag is \"c1 v2\"", snapshot.toString());
+        assertEquals("c1 v2", site.tag);
+
+        site.tag = "c1";
+        Files.writeString(data.resolve("etcd-aws-instance"), "v2");
+        assertRefused("contains \"v2\"", snapshot.toString());
+    }
+
+    private void assertRefused(String said, String source) throws IOException {
+        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, false));
+
+        assertEquals(ExitCode.REFUSED, failed.exitCode());
+        assertTrue(String.valueOf(failed.getMessage()).contains(said), failed::toString);
+        assertEquals("old", inPlace());
+    }
+
+    @Test
     void aDryRunChangesNothing() throws Exception {
         restore(snapshot.toString(), true);
 
