@@ -22,6 +22,7 @@ import io.etcdaws.membership.Upgrade;
 import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.net.URI;
@@ -175,7 +176,7 @@ record DoctorRunner(Session session) {
             Instant now = snapshots.now(); // Also proves that this node may write.
             Optional<SeenCluster> cluster = SeenCluster.in(seen);
             newest = cluster.isEmpty()
-                    ? snapshots.list().stream().findFirst()
+                    ? snapshots.catalog().readable().stream().map(Snapshot::id).findFirst()
                     : snapshots.newest(cluster.get().view().id(), now);
             lastDrill = snapshots.lastDrilled().map(SnapshotId::at);
             failedDrill = snapshots.failedDrill();

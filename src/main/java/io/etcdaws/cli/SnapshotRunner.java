@@ -8,6 +8,7 @@ import io.etcdaws.membership.Upgrade;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.LocalDrill;
+import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
@@ -38,9 +39,9 @@ final class SnapshotRunner {
     static ExitCode list(Session session) throws IOException, CommandFailed {
         Snapshots snapshots = session.snapshots(location(session), session.observe());
         boolean json = session.invocation.output() == OutputFormat.JSON;
-        for (SnapshotId id : snapshots.list()) {
-            snapshots.find(id).ifPresent(it -> session.results.println(json ? it.toJson() : line(it)));
-        }
+        Catalog catalog = snapshots.catalog();
+        catalog.readable().forEach(it -> session.results.println(json ? it.toJson() : line(it)));
+        catalog.requireAllReadable();
         return ExitCode.DONE;
     }
 

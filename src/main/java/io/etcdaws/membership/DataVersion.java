@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +27,15 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
         int successors = successors(cluster, tag);
         int ofOther = successors(other.cluster, tag);
         return successors == ofOther ? at.isAfter(other.at) : successors < ofOther;
+    }
+
+    /** Whether a snapshot may hold later changes, if only its name can be read. */
+    public boolean mayBeOlderThan(SnapshotId unreadable, Optional<ClusterTag> tag) {
+        int successors = successors(cluster, tag);
+        int ofOther = successors(Optional.of(unreadable.cluster()), tag);
+        return successors == ofOther
+                ? !unreadable.at().isBefore(at.truncatedTo(ChronoUnit.SECONDS))
+                : ofOther < successors;
     }
 
     /** The clusters of the snapshots, in order of preference for a restore: the present one comes first. */

@@ -21,8 +21,27 @@ public final class Retention {
 
     private Retention() {}
 
-    /** The snapshots to delete, of all that a group has. */
-    public static Set<SnapshotId> expired(Collection<SnapshotId> all) {
+    /**
+     * The snapshots to delete. Only readable ones count as backups. One from the future, of a node whose clock was ahead, does not make
+     * all others old.
+     *
+     * @param withData those that have a file with data, with or without a description
+     * @param notUnderstood those that have a file that this version cannot read. They are never deleted
+     */
+    public static Set<SnapshotId> unneeded(
+            List<SnapshotId> readable, List<SnapshotId> withData, List<SnapshotId> notUnderstood, Instant now) {
+        List<SnapshotId> past =
+                readable.stream().filter(id -> !id.at().isAfter(now)).toList();
+        List<SnapshotId> incomplete =
+                withData.stream().filter(id -> !readable.contains(id)).toList();
+        Set<SnapshotId> unneeded = new HashSet<>(expired(past));
+        unneeded.addAll(abandoned(incomplete, past));
+        notUnderstood.forEach(unneeded::remove);
+        return unneeded;
+    }
+
+    /** The expired snapshots, of all that a group has. */
+    static Set<SnapshotId> expired(Collection<SnapshotId> all) {
         Set<SnapshotId> expired = new HashSet<>(all);
         Instant newest =
                 all.stream().map(SnapshotId::at).max(Instant::compareTo).orElse(Instant.MIN);
@@ -36,7 +55,7 @@ public final class Retention {
      *
      * @param complete the snapshots that have a description
      */
-    public static List<SnapshotId> abandoned(Collection<SnapshotId> incomplete, Collection<SnapshotId> complete) {
+    static List<SnapshotId> abandoned(Collection<SnapshotId> incomplete, Collection<SnapshotId> complete) {
         return incomplete.stream()
                 .filter(data -> complete.stream()
                         .anyMatch(later -> later.at().isAfter(data.at().plus(DAY))))

@@ -12,6 +12,7 @@ import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Source.Kind;
+import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -100,28 +101,48 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     /** The latest snapshot, or this node's own data if that is newer and the operator does not want to go back in time. */
     private Source latest(Observation seen, Optional<Source> own) throws CommandFailed, IOException {
         Optional<ClusterTag> tag = seen.group().clusterTag();
-        Optional<Source> stored = latestStored(seen, tag);
+        Optional<Snapshots> snapshots = site.snapshots(seen);
+        Catalog catalog =
+                snapshots.isEmpty() ? new Catalog(List.of(), List.of()) : snapshots.get().catalog();
+        Optional<Source> stored = latestStored(catalog.readable(), tag);
         boolean goesBack = request.replace() || request.until().isPresent();
-        return own.map(it -> stored.map(it::withMembersOf).orElse(it))
+        Optional<Source> latest = own.map(it -> stored.map(it::withMembersOf).orElse(it))
                 .filter(it -> !goesBack)
                 .filter(it -> stored.filter(other -> !it.version().isNewerThan(other.version(), tag))
                         .isEmpty())
-                .or(() -> stored)
-                .orElseThrow(() -> new CommandFailed(
-                        ExitCode.CONFIGURATION,
-                        "there is no data to restore: this node has none, and "
-                                + (site.snapshots(seen).isEmpty()
-                                        ? "snapshot.location is not set. Set it, or name a file"
-                                        : "no such snapshot is in snapshot.location")));
+                .or(() -> stored);
+        for (Catalog.Unreadable unreadable : catalog.unreadable()) {
+            skipOrRefuse(unreadable, latest, tag);
+        }
+        return latest.orElseThrow(() -> new CommandFailed(
+                ExitCode.CONFIGURATION,
+                "there is no data to restore: this node has none, and "
+                        + (snapshots.isEmpty()
+                                ? "snapshot.location is not set. Set it, or name a file"
+                                : "no such snapshot is in snapshot.location")));
     }
 
-    private Optional<Source> latestStored(Observation seen, Optional<ClusterTag> tag) throws IOException {
-        Optional<Snapshots> snapshots = site.snapshots(seen);
-        List<SnapshotId> all = snapshots.isEmpty() ? List.of() : snapshots.get().list();
-        for (ClusterId cluster : DataVersion.newestFirst(all, tag)) {
+    /** Only the operator may choose older data than the latest. */
+    private void skipOrRefuse(Catalog.Unreadable unreadable, Optional<Source> latest, Optional<ClusterTag> tag)
+            throws CommandFailed {
+        boolean tooLate = request.until().filter(unreadable.id().at()::isAfter).isPresent();
+        if (tooLate || latest.filter(it -> !it.version().mayBeOlderThan(unreadable.id(), tag)).isPresent()) {
+            site.say("Skipping a snapshot, because etcd-aws " + unreadable);
+            return;
+        }
+        String other = latest.filter(it -> it.kind() == Kind.STORED)
+                .map(it -> ". To restore older data, run: etcd-aws snapshot restore " + it.name())
+                .orElse("");
+        throw new CommandFailed(
+                ExitCode.REFUSED, "snapshot " + unreadable.id() + " may be the latest, but etcd-aws " + unreadable + other);
+    }
+
+    private Optional<Source> latestStored(List<Snapshot> all, Optional<ClusterTag> tag) throws IOException {
+        for (ClusterId cluster :
+                DataVersion.newestFirst(all.stream().map(Snapshot::id).toList(), tag)) {
             Optional<Source> latest = Optional.empty();
-            for (SnapshotId id : all) {
-                latest = id.cluster().equals(cluster) ? later(latest, stored(id, seen)) : latest;
+            for (Snapshot snapshot : all) {
+                latest = snapshot.id().cluster().equals(cluster) ? later(latest, Optional.of(source(snapshot))) : latest;
             }
             if (latest.isPresent()) {
                 return latest;
@@ -142,15 +163,16 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
         Optional<Snapshots> snapshots = site.snapshots(seen);
         Optional<Snapshot> found =
                 snapshots.isEmpty() ? Optional.empty() : snapshots.get().find(id);
-        if (found.isEmpty()) {
-            return Optional.empty();
-        }
-        Snapshot snapshot = found.get();
+        return found.isEmpty() ? Optional.empty() : Optional.of(source(found.get()));
+    }
+
+    private Source source(Snapshot snapshot) throws IOException {
+        SnapshotId id = snapshot.id();
         DataVersion version = new DataVersion(Optional.of(id.cluster()), snapshot.revision(), snapshot.takenAt());
         List<Address> members = snapshot.members().stream()
                 .map(member -> PeerUrl.parse(member.peerUrl()).host())
                 .toList();
-        return Optional.of(new Source(id.toString(), data.fetchedFile(), Kind.STORED, version, members));
+        return new Source(id.toString(), data.fetchedFile(), Kind.STORED, version, members);
     }
 
     private Source file(String name, Path file) throws CommandFailed, IOException {

@@ -2,8 +2,12 @@ package io.etcdaws.snapshot;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.membership.SnapshotId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +32,9 @@ public record Snapshot(
         String sha256,
         String etcdVersion,
         List<SnapshotMember> members) {
+    /** A description without the field has this format, too. docs/formats.md says when it changes. */
+    private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
+
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
@@ -45,6 +52,7 @@ public record Snapshot(
     /** As it is kept, and printed for programs. */
     public String toJson() {
         JsonObject json = new JsonObject();
+        json.add("format", FORMAT);
         json.addProperty("id", id.toString());
         json.addProperty("takenAt", takenAt.toString());
         json.addProperty("revision", revision);
@@ -55,28 +63,48 @@ public record Snapshot(
         return GSON.toJson(json) + "\n";
     }
 
-    /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot. */
+    /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
     static Snapshot parse(SnapshotId id, String text) {
         try {
-            JsonObject json = JsonParser.parseString(text).getAsJsonObject();
+            JsonObject json = object(JsonParser.parseString(text));
+            if (json.has("format") && !json.get("format").equals(FORMAT)) {
+                throw new IllegalArgumentException("it has format " + json.get("format") + ", not " + FORMAT);
+            }
             List<SnapshotMember> members = new ArrayList<>();
-            json.getAsJsonArray("members")
+            field(json, "members").getAsJsonArray()
                     .forEach(member -> members.add(new SnapshotMember(
-                            member.getAsJsonObject().get("name").getAsString(),
-                            member.getAsJsonObject().get("peerUrl").getAsString())));
-            if (!json.get("id").getAsString().equals(id.toString())) {
+                            field(member, "name").getAsString(),
+                            PeerUrl.parse(field(member, "peerUrl").getAsString()).text())));
+            if (!field(json, "id").getAsString().equals(id.toString())) {
                 throw new IllegalArgumentException("it describes " + json.get("id"));
             }
             return new Snapshot(
                     id,
-                    Instant.parse(json.get("takenAt").getAsString()),
-                    json.get("revision").getAsLong(),
-                    json.get("size").getAsLong(),
-                    json.get("sha256").getAsString(),
-                    json.get("etcdVersion").getAsString(),
+                    Instant.parse(field(json, "takenAt").getAsString()),
+                    field(json, "revision").getAsLong(),
+                    field(json, "size").getAsLong(),
+                    field(json, "sha256").getAsString(),
+                    field(json, "etcdVersion").getAsString(),
                     members);
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException("not the description of a snapshot: " + e.getMessage(), e);
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static JsonObject object(JsonElement json) {
+        if (!json.isJsonObject()) {
+            throw new IllegalArgumentException("it is not the description of a snapshot");
+        }
+        return json.getAsJsonObject();
+    }
+
+    private static JsonElement field(JsonElement parent, String name) {
+        JsonElement value = object(parent).get(name);
+        if (value == null) {
+            throw new IllegalArgumentException("it has no field " + name);
+        }
+        return value;
     }
 }

@@ -11,14 +11,17 @@ import io.etcdaws.snapshot.Snapshot.SnapshotMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
@@ -54,36 +57,79 @@ public final class Snapshots {
         return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/");
     }
 
-    /** The names of all snapshots, the newest first. */
+    /** The names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
-        return ids(DESCRIPTION).toList();
+        return ids(ending -> ending.equals(DESCRIPTION) || isUnknown(ending)).toList();
     }
 
-    /** The newest snapshot of a cluster. One from the future, of a node whose clock was ahead, must not hide all others. */
+    /** Reads all descriptions. */
+    public Catalog catalog() throws IOException {
+        List<Snapshot> readable = new ArrayList<>();
+        List<Catalog.Unreadable> unreadable = new ArrayList<>();
+        for (SnapshotId id : list()) {
+            try {
+                find(id).ifPresent(readable::add);
+            } catch (IOException e) {
+                unreadable.add(new Catalog.Unreadable(id, e));
+            }
+        }
+        return new Catalog(readable, unreadable);
+    }
+
+    /** The newest readable snapshot of a cluster. One from the future, of a node whose clock was ahead, must not hide all others. */
     public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
-        return ids(DESCRIPTION)
+        return ids(DESCRIPTION::equals)
                 .filter(id -> id.cluster().equals(cluster) && !id.at().isAfter(now))
+                .filter(this::isReadable)
                 .findFirst();
     }
 
-    private Stream<SnapshotId> ids(String ending) throws IOException {
+    private boolean isReadable(SnapshotId id) {
+        try {
+            return find(id).isPresent();
+        } catch (IOException e) {
+            return false; // prune reports it.
+        }
+    }
+
+    /** The snapshots that have a file with such an ending. */
+    private Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
         return store.list(prefix).stream()
-                .filter(name -> name.endsWith(ending))
-                .map(name -> name.substring(prefix.length(), name.length() - ending.length()))
-                .flatMap(id -> SnapshotId.parse(id).stream())
+                .map(name -> name.substring(prefix.length()).split("\\.", 2))
+                .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
+                .flatMap(parts -> SnapshotId.parse(parts[0]).stream())
+                .distinct()
                 .sorted(NEWEST_FIRST);
     }
 
-    /** The description of a snapshot; empty if there is no such snapshot. */
+    /** Whether a file with this ending may come from a later version. */
+    private static boolean isUnknown(String ending) {
+        return !List.of(DATA, DESCRIPTION, DRILLED, FAILED).contains(ending);
+    }
+
+    /** The description of a snapshot; empty if there is no such snapshot. Fails if there is one that cannot be read. */
     public Optional<Snapshot> find(SnapshotId id) throws IOException {
-        String name = prefix + id + DESCRIPTION;
-        try (InputStream file = store.open(name)) {
+        String name = prefix + id;
+        try (InputStream file = store.open(name + DESCRIPTION)) {
             return Optional.of(Snapshot.parse(id, new String(file.readAllBytes(), UTF_8)));
         } catch (NoSuchFileException e) {
+            for (String other : store.list(name + ".")) {
+                if (isUnknown(other.substring(name.length()))) {
+                    throw unknownFormat(other, "its ending is unknown");
+                }
+            }
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new IOException(store + "/" + name + " is damaged: " + e.getMessage(), e);
+            throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            String why = e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
+            throw new IOException("cannot read " + store + "/" + name + DESCRIPTION + ": " + why, e.getCause());
         }
+    }
+
+    private IOException unknownFormat(String name, String why) {
+        return new IOException("cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
+                + " this snapshot, use that version. If it is damaged, move its files away");
     }
 
     /**
@@ -152,14 +198,17 @@ public final class Snapshots {
         }
     }
 
-    /** The snapshots that are no longer needed. One from the future, of a node whose clock was ahead, does not make all others old. */
+    /** The snapshots that are no longer needed. */
     public List<SnapshotId> unneeded(Instant now) throws IOException {
-        List<SnapshotId> complete = list();
-        List<SnapshotId> past =
-                complete.stream().filter(id -> !id.at().isAfter(now)).toList();
-        List<SnapshotId> incomplete =
-                ids(DATA).filter(id -> !complete.contains(id)).toList();
-        return Stream.concat(Retention.expired(past).stream(), Retention.abandoned(incomplete, past).stream())
+        return unneeded(catalog(), now);
+    }
+
+    private List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
+        List<SnapshotId> readable = catalog.readable().stream().map(Snapshot::id).toList();
+        List<SnapshotId> notUnderstood = Stream.concat(
+                        catalog.unreadable().stream().map(Catalog.Unreadable::id), ids(Snapshots::isUnknown))
+                .toList();
+        return Retention.unneeded(readable, ids(DATA::equals).toList(), notUnderstood, now).stream()
                 .sorted(NEWEST_FIRST)
                 .toList();
     }
@@ -169,11 +218,12 @@ public final class Snapshots {
      * the others.
      *
      * @param deleted receives each one that was deleted
-     * @throws IOException at the end, if some could not be deleted
+     * @throws IOException at the end, if some could not be deleted or read
      */
     public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        for (SnapshotId id : unneeded(now)) {
+        Catalog catalog = catalog();
+        for (SnapshotId id : unneeded(catalog, now)) {
             try {
                 delete(id);
                 deleted.accept(id);
@@ -186,17 +236,18 @@ public final class Snapshots {
             throw new IOException(
                     "cannot delete all snapshots that are no longer needed: " + last.getMessage(), last.getCause());
         }
+        catalog.requireAllReadable();
     }
 
     /** The snapshot that was last proven to be good by a drill. */
     public Optional<SnapshotId> lastDrilled() throws IOException {
-        return ids(DRILLED).findFirst();
+        return ids(DRILLED::equals).findFirst();
     }
 
     /** Why the last drill failed; empty if it did not. */
     public Optional<String> failedDrill() throws IOException {
         Optional<SnapshotId> good = lastDrilled();
-        Optional<SnapshotId> failed = ids(FAILED)
+        Optional<SnapshotId> failed = ids(FAILED::equals)
                 .filter(id -> good.filter(it -> !it.at().isBefore(id.at())).isEmpty())
                 .findFirst();
         if (failed.isEmpty()) {
@@ -232,7 +283,7 @@ public final class Snapshots {
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
         write(prefix + id + kind, text + "\n");
         for (String ending : replaced) {
-            for (SnapshotId old : ids(ending).toList()) {
+            for (SnapshotId old : ids(ending::equals).toList()) {
                 if (!(old.equals(id) && ending.equals(kind))) {
                     deleteNote(prefix + old + ending);
                 }

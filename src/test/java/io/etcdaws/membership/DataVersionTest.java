@@ -33,6 +33,14 @@ class DataVersionTest {
     }
 
     @Test
+    void anUnreadableSnapshotMayBeNewerByItsClusterOrElseByItsTime() {
+        assertTrue(version(OLD, 9, 0).mayBeOlderThan(new SnapshotId(OLD, NOON), TAG));
+        assertFalse(version(OLD, 9, 1).mayBeOlderThan(new SnapshotId(OLD, NOON), TAG));
+        assertTrue(version(OLD, 9, 1).mayBeOlderThan(new SnapshotId(PRESENT, NOON), TAG));
+        assertFalse(version(PRESENT, 9, -1).mayBeOlderThan(new SnapshotId(OLD, NOON), TAG));
+    }
+
+    @Test
     void withoutATagTheLaterOneIsNewer() {
         assertTrue(version(OLD, 1, 10).isNewerThan(version(PRESENT, 99, 0), Optional.empty()));
     }

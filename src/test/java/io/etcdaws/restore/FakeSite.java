@@ -43,6 +43,7 @@ final class FakeSite implements Site {
     private Instant clock = Instant.EPOCH;
     String said = "";
     String tag = "c1";
+    Optional<Snapshots> snapshots = Optional.empty();
 
     /** The restore is interrupted once, at this call counted from now. */
     int callsLeft = Integer.MAX_VALUE;
@@ -125,7 +126,7 @@ final class FakeSite implements Site {
 
     @Override
     public Optional<Snapshots> snapshots(Observation observation) {
-        return Optional.empty();
+        return snapshots;
     }
 
     @Override

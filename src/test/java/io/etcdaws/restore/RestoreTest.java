@@ -11,6 +11,10 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Restore.Request;
 import io.etcdaws.restore.Restore.Target;
+import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +109,29 @@ class RestoreTest {
         site.tag = "c1";
         Files.writeString(data.resolve("etcd-aws-instance"), "v2");
         assertRefused("contains \"v2\"", snapshot.toString());
+    }
+
+    @Test
+    void latestSkipsAnOlderSnapshotThatItCannotReadAndRefusesALaterOne() throws Exception {
+        Path store = directory.resolve("store");
+        Path files = Files.createDirectories(store.resolve("etcd/c1"));
+        site.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
+        SnapshotId id = SnapshotId.parse("c1/2026-01-02T000000Z").orElseThrow();
+        Snapshot good = new Snapshot(id, id.at(), 9, 1, "ab", "3.5.16", List.of());
+        Files.writeString(files.resolve("2026-01-02T000000Z.json"), good.toJson());
+        Files.writeString(files.resolve("2026-01-01T000000Z.json"), "damaged");
+
+        restore("latest", true);
+        assertTrue(site.said.contains("Data to restore: " + id), site.said);
+        assertTrue(site.said.contains("2026-01-01T000000Z.json"), site.said);
+
+        Files.writeString(files.resolve("2026-01-03T000000Z.json"), "{\"format\": 2}");
+        assertRefused("it has format 2", "latest");
+        assertRefused("run: etcd-aws snapshot restore " + id, "latest");
+
+        site.said = "";
+        restore(id.toString(), true);
+        assertTrue(site.said.contains("Data to restore: " + id), site.said);
     }
 
     private void assertRefused(String said, String source) throws IOException {

@@ -33,6 +33,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotsTest {
     private static final SnapshotId ID =
@@ -224,6 +226,56 @@ class SnapshotsTest {
         assertEquals(3, snapshots.list().size());
         assertEquals(4, Snapshots.of(store, "group-2").list().size());
         assertTrue(store.list("").contains("group/notes.json"));
+    }
+
+    @Test
+    void ignoresNewFieldsOfItsOwnFormat() throws IOException {
+        Snapshot saved = save(snapshots, CONTENT, 0);
+        assertEquals(saved, Snapshot.parse(ID, saved.toJson().replace("\"format\": 1", "\"zone\": \"a\"")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            .json    | "format": 1 | "format": 2 | it has format 2, not 1
+            .json    | "revision"  | "version"   | it has no field revision
+            .json    | "members"   | {{          | it is not valid JSON
+            .json    | :2380       | ' 2380'     | 10.0.0.1 2380
+            .v2.json | "format": 1 | "format": 2 | its ending is unknown
+            """)
+    void keepsAndReportsSnapshotsThatItCannotReadAndDoesNotCountThem(String ending, String from, String to, String said)
+            throws IOException {
+        List<Snapshot> saved = new ArrayList<>();
+        for (int day = 0; day < 6; day++) {
+            saved.add(save(snapshots, CONTENT, 100 * day));
+        }
+        for (Snapshot changed : List.of(saved.get(0), saved.get(5))) {
+            store.delete("group/" + changed.id() + ".json");
+            write(store, "group/" + changed.id() + ending, changed.toJson().replace(from, to));
+        }
+
+        assertEquals(saved.subList(1, 5), snapshots.catalog().readable());
+        assertEquals(Optional.of(saved.get(1).id()), snapshots.newest(ID.cluster(), ID.at()));
+        assertThrows(IOException.class, () -> snapshots.find(ID));
+
+        List<SnapshotId> deleted = new ArrayList<>();
+        String message = String.valueOf(assertThrows(IOException.class, () -> snapshots.prune(ID.at(), deleted::add))
+                .getMessage());
+        assertTrue(message.contains(ID + ending + ": ") && message.contains(said), message);
+        assertEquals(List.of(saved.get(4).id()), deleted);
+        assertEquals(10, store.list("").size());
+    }
+
+    @Test
+    void keepsTheDataOfAnExpiredSnapshotThatAFileOfALaterVersionMayNeed() throws IOException {
+        for (int day = 0; day < 3; day++) {
+            save(snapshots, CONTENT, 100 * day);
+        }
+        SnapshotId expired = save(snapshots, CONTENT, 300).id();
+        assertEquals(List.of(expired), snapshots.unneeded(ID.at()));
+
+        write(store, "group/" + expired + ".v2.json", "{}");
+
+        assertEquals(List.of(), snapshots.unneeded(ID.at()));
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.etcdaws.snapshot;
+
+import io.etcdaws.membership.SnapshotId;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** All snapshots of a group, the newest first. One that cannot be read does not hide the others. */
+public record Catalog(List<Snapshot> readable, List<Unreadable> unreadable) {
+    /** A snapshot that is damaged, comes from a later version, or that the store does not hand out. */
+    public record Unreadable(SnapshotId id, IOException failure) {
+        @Override
+        public String toString() {
+            return String.valueOf(failure.getMessage());
+        }
+    }
+
+    public Catalog {
+        readable = List.copyOf(readable);
+        unreadable = List.copyOf(unreadable);
+    }
+
+    /** Fails with the name and the problem of each snapshot that cannot be read. */
+    public void requireAllReadable() throws IOException {
+        if (!unreadable.isEmpty()) {
+            String problems = unreadable.stream().map(Unreadable::toString).collect(Collectors.joining("; "));
+            throw new IOException(problems, unreadable.get(0).failure().getCause());
+        }
+    }
+}
