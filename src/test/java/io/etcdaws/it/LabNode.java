@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -29,6 +30,7 @@ final class LabNode {
     private final Etcd version;
     private final List<String> etcdFlags;
     private final Map<String, String> variables = new LinkedHashMap<>();
+    private volatile List<String> program = Tools.runJar();
     private String scheme = "http";
     private List<String> serviceArguments = List.of();
     private List<String> namespace = List.of();
@@ -104,6 +106,24 @@ final class LabNode {
         return this;
     }
 
+    /** Installs a released commit of etcd-aws, with its own launcher, for the runs that follow. */
+    LabNode withRelease(String commit) {
+        Path checkout = Path.of(Tools.required("RELEASED_" + commit.toUpperCase(Locale.ROOT)));
+        program = List.of(
+                "env",
+                "ETCD_AWS_JAVA_HOME=" + Tools.required("lab.java.home"),
+                "JVM_JAR=" + checkout.resolve("target/etcd-aws.jar"),
+                "JVM_ARCHIVE=" + directory.resolve("none/classes.jsa"),
+                "JVM_SETTINGS=/dev/null",
+                checkout.resolve("scripts/etcd-aws").toString());
+        return this;
+    }
+
+    /** Installs the jar under test for the runs that follow. */
+    void upgrade() {
+        program = Tools.runJar();
+    }
+
     /** A member that somebody has set up by hand. Its unit sets the member's name after it has read the peers file. */
     void setUpByHand(String name, String peerUrl) {
         etcdPrefix = List.of("env", "ETCD_NAME=" + name);
@@ -133,12 +153,12 @@ final class LabNode {
     }
 
     Running start(String... arguments) {
-        return start(Tools.runJar(), arguments);
+        return start(program, arguments);
     }
 
-    private Running start(List<String> program, String... arguments) {
+    private Running start(List<String> command, String... arguments) {
         runs++;
-        return Processes.start(directory, "run-" + runs, variables, concat(program, List.of(arguments)));
+        return Processes.start(directory, "run-" + runs, variables, concat(command, List.of(arguments)));
     }
 
     /** Runs the jar and waits until it exits. */
@@ -197,7 +217,7 @@ final class LabNode {
                 directory,
                 variables,
                 concat(namespace, asGroup),
-                concat(Tools.runJar(), serviceArguments),
+                concat(program, serviceArguments),
                 concat(etcdPrefix, etcdCommand()));
     }
 
