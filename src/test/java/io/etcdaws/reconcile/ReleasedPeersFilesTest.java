@@ -1,0 +1,62 @@
+package io.etcdaws.reconcile;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.cli.Defaults;
+import io.etcdaws.membership.Address;
+import io.etcdaws.membership.DataDirectory;
+import io.etcdaws.membership.InitialCluster;
+import io.etcdaws.membership.InitialCluster.Entry;
+import io.etcdaws.membership.InstanceId;
+import io.etcdaws.membership.Node;
+import io.etcdaws.membership.PeersFileState;
+import io.etcdaws.peersfile.FilesystemPeersFile;
+import io.etcdaws.peersfile.PeersFileContent;
+import io.etcdaws.peersfile.PeersFileFormat;
+import io.etcdaws.peersfile.PeersFileSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Recognizes the peers files that released commits wrote, and writes the same bytes for the same cluster. */
+class ReleasedPeersFilesTest {
+    private static final String UNIQUE = "etcd-cluster-1c7bd691190e8f2b";
+
+    @ParameterizedTest
+    @EnumSource
+    void opensTheExtendedFilesInEveryFormat(PeersFileFormat format) {
+        PeersFileSettings settings =
+                Defaults.PEERS_FILE.with("format", format).with("extended", true).build();
+
+        assertOpens("eee2aa00/stored/peers/extended." + format, "127.131.1.", "etcd-cluster", settings);
+        assertOpens("fb450a68/stored/peers/extended." + format, "127.131.2.", UNIQUE, settings);
+    }
+
+    @Test
+    void opensThePlainFiles() {
+        assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
+        assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
+    }
+
+    private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {
+        Optional<String> text = FilesystemPeersFile.at(Path.of("src/test/resources/released", file))
+                .content();
+        List<Entry> entries = List.of(
+                new Entry("i-00000001", "http://" + network + "1:2380"),
+                new Entry("i-00000002", "http://" + network + "2:2380"));
+        InitialCluster cluster = new InitialCluster(InitialCluster.State.NEW, "i-00000001", entries, token, false);
+        assertEquals(Optional.of(PeersFileContent.of(cluster, settings)), text);
+
+        var files = new LocalFiles.Contents(DataDirectory.EMPTY, text, Optional.empty(), false, Optional.empty());
+        assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
+        assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
+        assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));
+    }
+
+    private static Node node(String id, String address) {
+        return new Node(new InstanceId(id), Address.parse(address), "us-east-1", "us-east-1a");
+    }
+}
