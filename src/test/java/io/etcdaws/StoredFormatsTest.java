@@ -36,7 +36,8 @@ class StoredFormatsTest {
             @Nullable String fenced,
             @Nullable String replaced)
             throws IOException {
-        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt")).get(line - 1);
+        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt"))
+                .get(line - 1);
         List<InstanceId> confirmed = words(fenced).stream().map(InstanceId::new).toList();
         Optional<PendingRestore> restore = Optional.ofNullable(on)
                 .map(id -> new PendingRestore(new InstanceId(id), confirmed, state.equals("replacing")));

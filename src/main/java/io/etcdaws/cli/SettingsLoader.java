@@ -66,7 +66,8 @@ record SettingsLoader(SettingsReader reader) {
 
     private DataDirectoryPart dataDirectory() {
         String key = "etcd.data-dir";
-        Origin given = reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : Origin.SETTING;
+        Origin given =
+                reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : Origin.SETTING;
         return new DataDirectoryPart(
                 reader.path(key), reader.isGiven(key) ? given : Origin.DEFAULT, reader.optionalPath("etcd.wal-dir"));
     }

@@ -92,8 +92,8 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
 
     /** Whether it has a format that this version knows. */
     boolean isReadable() {
-        boolean isName =
-                WORD.matcher(cluster).matches() || !MORE_THAN_A_NAME.matcher(cluster).find();
+        boolean isName = WORD.matcher(cluster).matches()
+                || !MORE_THAN_A_NAME.matcher(cluster).find();
         return (forming ? ID.matcher(cluster).matches() : isName)
                 && !VERSION.matcher(toString()).find();
     }

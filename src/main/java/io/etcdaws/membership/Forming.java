@@ -151,7 +151,8 @@ record Forming(Observation observation, Policy policy) {
                     "give --force-new-cluster the id of the lost cluster",
                     RULE.because("no node could read a tag that names " + UnknownFormat.quoted(old.get()))));
         }
-        Reason reason = RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
+        Reason reason =
+                RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
         String fix = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
                 + " group's tag (group.cluster-tag) to \"" + tag + "\"";
         boolean refused = observation.continuity().tagRefused();

@@ -8,8 +8,9 @@ import java.util.Optional;
  * docs/formats.md has the formats.
  */
 public final class UnknownFormat {
-    private static final String FIX_FOR_TAG = "if a later version of etcd-aws wrote it, install that version. Otherwise set the"
-            + " group's tag (group.cluster-tag) to the id of the cluster that has your data; etcd-aws plan shows the ids";
+    private static final String FIX_FOR_TAG =
+            "if a later version of etcd-aws wrote it, install that version. Otherwise set the"
+                    + " group's tag (group.cluster-tag) to the id of the cluster that has your data; etcd-aws plan shows the ids";
 
     private static final Rule RULE = Rule.REFUSE_UNKNOWN_FORMAT;
     private static final int LONGEST_QUOTE = 256;
@@ -48,7 +49,8 @@ public final class UnknownFormat {
 
     static Optional<Refuse> ofTag(Optional<ClusterTag> tag) {
         return tag.filter(it -> !it.isReadable())
-                .map(it -> "the group's tag is " + quoted(it.toString()) + ", which this version of etcd-aws cannot read")
+                .map(it ->
+                        "the group's tag is " + quoted(it.toString()) + ", which this version of etcd-aws cannot read")
                 .map(why -> new Refuse(FIX_FOR_TAG, RULE.because(why)));
     }
 

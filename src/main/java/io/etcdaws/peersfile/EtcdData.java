@@ -108,8 +108,9 @@ public final class EtcdData {
     private Inspection foundNothing() {
         // A read-only directory may be a mount point in a container's image.
         if (origin == Origin.ETCD_VARIABLE && !Files.isWritable(path)) {
-            return unknown("of ETCD_DATA_DIR is missing or read-only here, so a lost disk is not recognized. If etcd-aws"
-                    + " sees the same files as etcd, set ETCD_AWS_ETCD_DATA_DIR, too");
+            return unknown(
+                    "of ETCD_DATA_DIR is missing or read-only here, so a lost disk is not recognized. If etcd-aws"
+                            + " sees the same files as etcd, set ETCD_AWS_ETCD_DATA_DIR, too");
         }
         return origin == Origin.DEFAULT
                 ? new Inspection(DataDirectory.UNKNOWN, Optional.empty())
@@ -182,7 +183,8 @@ public final class EtcdData {
             // The note also covers a member that starts now.
             Optional<Identity> identity = WriteAheadLog.in(log).identity();
             String note = InstanceNote.text(instance, identity) + "\n";
-            if (!note.equals(readNote()) && withNote(DataDirectory.UNIDENTIFIED).unreadableNote().isEmpty()) {
+            if (!note.equals(readNote())
+                    && withNote(DataDirectory.UNIDENTIFIED).unreadableNote().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
                 FilesystemPeersFile.replace(path.resolve(InstanceNote.FILE), note.getBytes(StandardCharsets.UTF_8));
             }

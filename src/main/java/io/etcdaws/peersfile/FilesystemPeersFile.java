@@ -36,7 +36,8 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     @Override
     public Optional<String> content() {
         try {
-            return Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
+            return Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
+                    .filter(text -> !text.isEmpty());
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -102,8 +102,9 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     private Source latest(Observation seen, Optional<Source> own) throws CommandFailed, IOException {
         Optional<ClusterTag> tag = seen.group().clusterTag();
         Optional<Snapshots> snapshots = site.snapshots(seen);
-        Catalog catalog =
-                snapshots.isEmpty() ? new Catalog(List.of(), List.of()) : snapshots.get().catalog();
+        Catalog catalog = snapshots.isEmpty()
+                ? new Catalog(List.of(), List.of())
+                : snapshots.get().catalog();
         Optional<Source> stored = latestStored(catalog.readable(), tag);
         boolean goesBack = request.replace() || request.until().isPresent();
         Optional<Source> latest = own.map(it -> stored.map(it::withMembersOf).orElse(it))
@@ -126,7 +127,9 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     private void skipOrRefuse(Catalog.Unreadable unreadable, Optional<Source> latest, Optional<ClusterTag> tag)
             throws CommandFailed {
         boolean tooLate = request.until().filter(unreadable.id().at()::isAfter).isPresent();
-        if (tooLate || latest.filter(it -> !it.version().mayBeOlderThan(unreadable.id(), tag)).isPresent()) {
+        if (tooLate
+                || latest.filter(it -> !it.version().mayBeOlderThan(unreadable.id(), tag))
+                        .isPresent()) {
             site.say("Skipping a snapshot, because etcd-aws " + unreadable);
             return;
         }
@@ -134,7 +137,8 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                 .map(it -> ". To restore older data, run: etcd-aws snapshot restore " + it.name())
                 .orElse("");
         throw new CommandFailed(
-                ExitCode.REFUSED, "snapshot " + unreadable.id() + " may be the latest, but etcd-aws " + unreadable + other);
+                ExitCode.REFUSED,
+                "snapshot " + unreadable.id() + " may be the latest, but etcd-aws " + unreadable + other);
     }
 
     private Optional<Source> latestStored(List<Snapshot> all, Optional<ClusterTag> tag) throws IOException {
@@ -142,7 +146,8 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                 DataVersion.newestFirst(all.stream().map(Snapshot::id).toList(), tag)) {
             Optional<Source> latest = Optional.empty();
             for (Snapshot snapshot : all) {
-                latest = snapshot.id().cluster().equals(cluster) ? later(latest, Optional.of(source(snapshot))) : latest;
+                latest =
+                        snapshot.id().cluster().equals(cluster) ? later(latest, Optional.of(source(snapshot))) : latest;
             }
             if (latest.isPresent()) {
                 return latest;

@@ -71,10 +71,12 @@ public record Snapshot(
                 throw new IllegalArgumentException("it has format " + json.get("format") + ", not " + FORMAT);
             }
             List<SnapshotMember> members = new ArrayList<>();
-            field(json, "members").getAsJsonArray()
+            field(json, "members")
+                    .getAsJsonArray()
                     .forEach(member -> members.add(new SnapshotMember(
                             field(member, "name").getAsString(),
-                            PeerUrl.parse(field(member, "peerUrl").getAsString()).text())));
+                            PeerUrl.parse(field(member, "peerUrl").getAsString())
+                                    .text())));
             if (!field(json, "id").getAsString().equals(id.toString())) {
                 throw new IllegalArgumentException("it describes " + json.get("id"));
             }

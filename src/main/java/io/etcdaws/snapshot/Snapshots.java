@@ -128,8 +128,9 @@ public final class Snapshots {
     }
 
     private IOException unknownFormat(String name, String why) {
-        return new IOException("cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
-                + " this snapshot, use that version. If it is damaged, move its files away");
+        return new IOException(
+                "cannot read " + store + "/" + name + ": " + why + ". If a later version of etcd-aws wrote"
+                        + " this snapshot, use that version. If it is damaged, move its files away");
     }
 
     /**
@@ -204,7 +205,8 @@ public final class Snapshots {
     }
 
     private List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
-        List<SnapshotId> readable = catalog.readable().stream().map(Snapshot::id).toList();
+        List<SnapshotId> readable =
+                catalog.readable().stream().map(Snapshot::id).toList();
         List<SnapshotId> notUnderstood = Stream.concat(
                         catalog.unreadable().stream().map(Catalog.Unreadable::id), ids(Snapshots::isUnknown))
                 .toList();

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
-import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.snapshot.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +57,8 @@ final class DryRunTest {
         environment.put("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + directory);
         Path snapshots = Files.createDirectories(directory.resolve("etcd/c1"));
         for (int month = 1; month <= 5; month++) {
-            SnapshotId id = SnapshotId.parse("c1/2020-0" + month + "-01T000000Z").orElseThrow();
+            SnapshotId id =
+                    SnapshotId.parse("c1/2020-0" + month + "-01T000000Z").orElseThrow();
             Files.writeString(
                     directory.resolve("etcd/" + id + ".json"),
                     new Snapshot(id, id.at(), month, 0, "", "3.6.17", List.of()).toJson());

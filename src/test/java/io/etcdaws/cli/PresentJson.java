@@ -56,7 +56,8 @@ public final class PresentJson {
         List<Audit> audits = Specimens.of(Audit.class);
         Backups backups = Specimens.of(Backups.class).get(0);
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
-            Status status = new Status(new HandClock(), Specimens.TEXT, Role.values()[i % Role.values().length]);
+            Status status = new Status(
+                    new HandClock(), Specimens.TEXT, List.of(Role.values()).get(i % Role.values().length));
             status.ended(rounds.get(i % rounds.size()));
             status.onChangeTried(audits.get(i % audits.size()));
             status.backups(backups);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
+import io.etcdaws.cli.Settings.DataDirectoryPart;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.Endpoint;
-import io.etcdaws.cli.Settings.DataDirectoryPart;
 import io.etcdaws.peersfile.EtcdData.Origin;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -41,7 +41,8 @@ class EtcdsOwnOptionsIT extends WholeProgramTest {
 
         assertNotEquals(old, replacement);
         assertEquals(
-                "forming " + replacement + " replaces " + old, group.cloud().tags().get("etcd-aws:cluster-id"));
+                "forming " + replacement + " replaces " + old,
+                group.cloud().tags().get("etcd-aws:cluster-id"));
     }
 
     @Test

@@ -20,13 +20,15 @@ class HandOverIT extends WholeProgramTest {
     @Capability
     void aClusterFormsWithTlsAndItsTerminatingLeaderLeavesAfterTheReplacementVotes() {
         LabGroup group = groupOf(3);
-        LiveGroup live = live(group, Certificates.create(directory, group)::protect).formed();
+        LiveGroup live =
+                live(group, Certificates.create(directory, group)::protect).formed();
         live.enableHooks();
         LabNode old = live.leader();
 
         live.retire(old);
         Awaitility.await("the old node to wait for its replacement")
-                .until(() -> ProgramLogs.messages(old).anyMatch(message -> message.contains("its replacement to become a voter")));
+                .until(() -> ProgramLogs.messages(old)
+                        .anyMatch(message -> message.contains("its replacement to become a voter")));
         assertEquals("Terminating:Wait", live.lifecycle(old));
         LabNode fresh = live.join();
 

@@ -230,7 +230,8 @@ final class LabNode {
     }
 
     Result etcdctl(String... arguments) {
-        List<String> etcdctl = List.of(Etcd.CURRENT.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
+        List<String> etcdctl =
+                List.of(Etcd.CURRENT.binary("etcdctl"), "--command-timeout=3s", "--endpoints=" + labUrl());
         List<String> command = concat(etcdctl, List.of(arguments));
         return Processes.start(directory, "etcdctl-" + System.nanoTime(), Map.of("ETCDCTL_API", "3"), command)
                 .await(Duration.ofSeconds(30));

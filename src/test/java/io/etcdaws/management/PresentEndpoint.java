@@ -14,6 +14,7 @@ import io.etcdaws.reconcile.Round;
 import io.etcdaws.released.JsonShape;
 import io.etcdaws.released.Literals;
 import io.etcdaws.released.Specimens;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class PresentEndpoint {
                 new Liveness(clock, limit), readiness, new Metrics(clock, "1"), new Status(clock, "1", Role.MEMBER));
         ActorTestKit kit = ActorTestKit.create();
         try {
-            ManagementServer server = ManagementServer.start(kit.system(), new InetSocketAddress("127.0.0.1", 0), pages)
+            ManagementServer server = ManagementServer.start(kit.system(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pages)
                     .toCompletableFuture()
                     .join();
             List<String> lines = answers(new RawHttp(server.address()));

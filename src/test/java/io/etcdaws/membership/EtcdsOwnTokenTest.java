@@ -40,7 +40,10 @@ class EtcdsOwnTokenTest {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
         Defaults<Policy> forced = Defaults.of(scene.policy()).with("overrulesTag", true);
 
-        assertEquals("", token(Decider.decide(scene.observation(), forced.with("uniqueToken", false).build())));
+        assertEquals(
+                "",
+                token(Decider.decide(
+                        scene.observation(), forced.with("uniqueToken", false).build())));
         assertEquals(
                 BootstrapId.token("etcd-cluster", NAMES, Optional.of("c1")),
                 token(Decider.decide(scene.observation(), forced.build())));
@@ -83,7 +86,8 @@ class EtcdsOwnTokenTest {
     }
 
     private static Decision decide(Scene scene, boolean uniqueToken) {
-        Policy policy = Defaults.of(scene.policy()).with("uniqueToken", uniqueToken).build();
+        Policy policy =
+                Defaults.of(scene.policy()).with("uniqueToken", uniqueToken).build();
         return Decider.decide(scene.observation(), policy);
     }
 

@@ -105,7 +105,9 @@ final class SmallWorlds {
         /** The data of member 1, with a note that names its instance. */
         NOTED_COPY,
         COPY_OF_1,
-        COPY_OF_2
+        COPY_OF_2,
+        /** Its own ids, with a note of a later version. */
+        LATER_NOTE
     }
 
     /** Whether the group's tag and this node's peers file exist. From {@link #BOTH} on, both do, and the tag differs. */
@@ -262,7 +264,7 @@ final class SmallWorlds {
                 TERMINATING            | LEAVING    | AUTO | FILE BOTH..RESTORED
                 """;
         List<Own> own = own("""
-                NOT_SERVING      | NOT VOTER | *
+                NOT_SERVING      | NOT VOTER | UNREAD..COPY_OF_2
                 NOT_SERVING      | UNNAMED   | EMPTY OWN REMOVED
                 HOLDS_DATA       | VOTER     | UNREAD..OWN NOTED_COPY COPY_OF_1
                 SILENT           | VOTER     | EMPTY OWN REMOVED OF_OTHER_CLUSTER
@@ -275,7 +277,10 @@ final class SmallWorlds {
                 TWIN                | NOT   | RUNNING | IN_SERVICE
                 """);
         List<Own> besideTwin = own("NO_QUORUM HOLDS_DATA NOT_SERVING | VOTER | OWN", situations);
-        return worlds(1, all, own, check)
+        List<Own> laterNote =
+                own("NOT_SERVING | VOTER | LATER_NOTE", "ONCE STARTING SETTLED | IN_SERVICE | AUTO | BOTH");
+        return worlds(3, all, laterNote, check)
+                + worlds(1, all, own, check)
                 + worlds(2, all, own, check)
                 + worlds(3, all, own, check)
                 + worlds(4, twins, besideTwin, check);

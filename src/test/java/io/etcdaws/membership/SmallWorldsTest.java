@@ -45,6 +45,7 @@ class SmallWorldsTest {
             promote-learner: change membership, wait for other node
             refuse-copied-data: refuse, stop etcd
             refuse-data-without-log: refuse
+            refuse-unknown-format: refuse
             remove-dead-member: change membership, wait for other node, wait for others, wait for time
             remove-stuck-learner: change membership, wait for other node, wait for others
             replace-lost-disk: change membership, wait until safe

@@ -75,7 +75,8 @@ class UnknownFormatTest {
             """)
     void refusesANoteOfALaterVersion(String nodes, String data, String tag) {
         Scene scene = Scene.of("a").nodes(nodes.split("; ")).tag(tag).data(data + " unreadable-note");
-        assertDecides(RULE, "refuse", "etcd-aws-instance in etcd's data directory contains \"i-0000000a 1 c1 v2\"", scene);
+        assertDecides(
+                RULE, "refuse", "etcd-aws-instance in etcd's data directory contains \"i-0000000a 1 c1 v2\"", scene);
     }
 
     @Test

@@ -118,6 +118,7 @@ final class WorldBuilder {
             case NOTED_COPY -> dataOf(1).writtenOn(id(1));
             case COPY_OF_1 -> dataOf(1);
             case COPY_OF_2 -> dataOf(2);
+            case LATER_NOTE -> dataOf(SELF).withUnreadableNote("has a later format");
         };
     }
 

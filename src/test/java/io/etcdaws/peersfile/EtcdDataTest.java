@@ -66,10 +66,14 @@ final class EtcdDataTest {
                 DataDirectory.UNKNOWN,
                 new EtcdData(directory, Origin.DEFAULT, unseen).inspect().directory());
 
-        Files.writeString(Files.createDirectories(directory.resolve("member/snap")).resolve("db"), "ccluster\0members");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("member/snap")).resolve("db"), "ccluster\0members");
         assertEquals(
                 DataDirectory.Content.WITHOUT_LOG,
-                new EtcdData(directory, Origin.SETTING, unseen).inspect().directory().content());
+                new EtcdData(directory, Origin.SETTING, unseen)
+                        .inspect()
+                        .directory()
+                        .content());
     }
 
     @Test
@@ -170,7 +174,8 @@ final class EtcdDataTest {
     void setsTheMemberAsideAndKeepsIt() throws IOException {
         Files.createDirectories(directory.resolve("member/wal"));
 
-        Path kept = new EtcdData(directory, Origin.SETTING, Optional.empty()).setAside(Instant.parse("2026-01-02T03:04:05Z"));
+        Path kept = new EtcdData(directory, Origin.SETTING, Optional.empty())
+                .setAside(Instant.parse("2026-01-02T03:04:05Z"));
 
         assertTrue(Files.isDirectory(kept.resolve("wal")), kept.toString());
         assertEquals(directory, kept.getParent());
@@ -184,7 +189,8 @@ final class EtcdDataTest {
         Files.createSymbolicLink(directory.resolve("link"), directory.resolve("not-mounted"));
         Files.createFile(directory.resolve("file"));
 
-        EtcdData.Inspection inspection = new EtcdData(directory.resolve(name), Origin.SETTING, Optional.empty()).inspect();
+        EtcdData.Inspection inspection =
+                new EtcdData(directory.resolve(name), Origin.SETTING, Optional.empty()).inspect();
         assertEquals(DataDirectory.UNKNOWN, inspection.directory());
         assertTrue(inspection.warning().orElseThrow().contains(words), inspection.toString());
     }
@@ -206,6 +212,8 @@ final class EtcdDataTest {
     }
 
     private static DataDirectory found(Path path, boolean configured) {
-        return new EtcdData(path, configured ? Origin.SETTING : Origin.DEFAULT, Optional.empty()).inspect().directory();
+        return new EtcdData(path, configured ? Origin.SETTING : Origin.DEFAULT, Optional.empty())
+                .inspect()
+                .directory();
     }
 }

@@ -28,8 +28,10 @@ class ReleasedPeersFilesTest {
     @ParameterizedTest
     @EnumSource
     void opensTheExtendedFilesInEveryFormat(PeersFileFormat format) {
-        PeersFileSettings settings =
-                Defaults.PEERS_FILE.with("format", format).with("extended", true).build();
+        PeersFileSettings settings = Defaults.PEERS_FILE
+                .with("format", format)
+                .with("extended", true)
+                .build();
 
         assertOpens("eee2aa00/stored/peers/extended." + format, "127.131.1.", "etcd-cluster", settings);
         assertOpens("fb450a68/stored/peers/extended." + format, "127.131.2.", UNIQUE, settings);

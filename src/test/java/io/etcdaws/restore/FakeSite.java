@@ -74,8 +74,9 @@ final class FakeSite implements Site {
             tag = "c1";
         }
         complete = othersConfirm || !complete;
-        DataDirectory here =
-                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()).inspect().directory();
+        DataDirectory here = new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty())
+                .inspect()
+                .directory();
         now = now.plusSeconds(20);
         Group group = new Group(
                 "etcd",
