@@ -39,7 +39,8 @@ public final class PresentEndpoint {
                 new Liveness(clock, limit), readiness, new Metrics(clock, "1"), new Status(clock, "1", Role.MEMBER));
         ActorTestKit kit = ActorTestKit.create();
         try {
-            ManagementServer server = ManagementServer.start(kit.system(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pages)
+            ManagementServer server = ManagementServer.start(
+                            kit.system(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pages)
                     .toCompletableFuture()
                     .join();
             List<String> lines = answers(new RawHttp(server.address()));
