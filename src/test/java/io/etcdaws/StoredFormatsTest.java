@@ -2,14 +2,25 @@ package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.ClusterTag.PendingRestore;
 import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceNote;
+import io.etcdaws.membership.MemberId;
+import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.peersfile.EtcdData;
+import io.etcdaws.snapshot.Catalog;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshot.SnapshotMember;
+import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,15 +28,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens the tags and notes that released commits wrote. {@code ReleasedPeersFilesTest} has their peers files. */
+/** Opens the tags, notes and snapshots that released commits wrote. {@code ReleasedPeersFilesTest} has their peers files. */
 class StoredFormatsTest {
     private static final Path RELEASED = Path.of("src/test/resources/released");
     private static final Path STORED = RELEASED.resolve("fb450a68/stored");
     private static final InstanceId FIRST = new InstanceId("i-00000001");
+    private static final int CHECKSUM_BYTES = 32;
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             eee2aa00 | 1 | serving   | e8ac73922f8b1884 |            |            |
+            fb450a68 | 1 | serving   | 1e8aba2dfc0e331f |            |            |
+            fb450a68 | 2 | replacing | 7f9e2a935381f2d7 | i-00000001 |            | 1e8aba2dfc0e331f
+            fb450a68 | 3 | replacing | 7f9e2a935381f2d7 | i-00000001 | i-00000002 | 1e8aba2dfc0e331f
+            fb450a68 | 4 | serving   | 7f9e2a935381f2d7 |            |            | 1e8aba2dfc0e331f
+            fb450a68 | 5 | restoring | 4bae4954f61211d0 | i-00000001 |            | 7f9e2a935381f2d7 1e8aba2dfc0e331f
+            fb450a68 | 6 | restoring | 4bae4954f61211d0 | i-00000001 | i-00000002 | 7f9e2a935381f2d7 1e8aba2dfc0e331f
+            fb450a68 | 7 | serving   | 4bae4954f61211d0 |            |            | 7f9e2a935381f2d7 1e8aba2dfc0e331f
+            fb450a68 | 8 | forming   | 38aa4a3433e80bc8 |            |            | 4bae4954f61211d0 7f9e2a935381f2d7 1e8aba2dfc0e331f
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -36,8 +56,7 @@ class StoredFormatsTest {
             @Nullable String fenced,
             @Nullable String replaced)
             throws IOException {
-        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt"))
-                .get(line - 1);
+        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt")).get(line - 1);
         List<InstanceId> confirmed = words(fenced).stream().map(InstanceId::new).toList();
         Optional<PendingRestore> restore = Optional.ofNullable(on)
                 .map(id -> new PendingRestore(new InstanceId(id), confirmed, state.equals("replacing")));
@@ -48,11 +67,41 @@ class StoredFormatsTest {
     }
 
     @Test
+    void readsTheNoteBesideDataAndWritesTheSameText() throws IOException {
+        DataDirectory found = new EtcdData(STORED.resolve("data"), EtcdData.Origin.SETTING, Optional.empty())
+                .inspect()
+                .directory();
+
+        assertEquals(DataDirectory.of(MemberId.parseHex("1121dc77de07b2fc"), ClusterId.parseHex("1e8aba2dfc0e331f")).writtenOn(FIRST), found);
+        assertEquals(note("data"), InstanceNote.text(FIRST, found.identity()) + "\n");
+    }
+
+    @Test
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText() throws IOException {
         String note = note("before-first-start");
 
         assertEquals(DataDirectory.EMPTY.writtenOn(FIRST), InstanceNote.read(note, DataDirectory.EMPTY));
         assertEquals(note, InstanceNote.text(FIRST, Optional.empty()) + "\n");
+    }
+
+    @Test
+    void readsASnapshotWithItsDescriptionAndItsDrill() throws IOException {
+        Snapshots snapshots = Snapshots.of(new DirectoryStore(STORED.resolve("snapshots")), "etcd-1");
+        Snapshot expected = new Snapshot(
+                SnapshotId.parse("1e8aba2dfc0e331f/2026-12-26T055006Z").orElseThrow(),
+                Instant.parse("2026-12-26T05:50:06.150612295Z"),
+                372,
+                86016,
+                "d70d460bdd80e5d272713c103d91d32870e9526604778c65f78c95c44e355c92",
+                "3.6.17",
+                List.of(new SnapshotMember("i-00000001", "http://127.141.1.1:2380"), new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
+
+        assertEquals(new Catalog(List.of(expected), List.of()), snapshots.catalog());
+        assertEquals(Optional.of(expected.id()), snapshots.lastDrilled());
+        // Reading to the end checks the data against both checksums.
+        try (InputStream data = snapshots.open(expected)) {
+            assertEquals(expected.size() + CHECKSUM_BYTES, data.readAllBytes().length);
+        }
     }
 
     private static String note(String directory) throws IOException {
