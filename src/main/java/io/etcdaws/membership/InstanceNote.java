@@ -4,6 +4,7 @@ import io.etcdaws.membership.DataDirectory.Identity;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The note beside etcd's data that says which instance last started etcd with it. The text is {@code INSTANCE MEMBER
@@ -29,11 +30,17 @@ public final class InstanceNote {
         }
         Matcher words = FORM.matcher(text);
         Optional<InstanceId> instance = words.matches() ? InstanceId.fromName(words.group(1)) : Optional.empty();
-        if (instance.isEmpty()) {
+        if (instance.isEmpty() || isCutOff(words.group(2), data)) {
             return data.withUnreadableNote("contains " + UnknownFormat.quoted(text));
         }
         boolean ofThisData = words.group(2) == null || words.group(2).equals(ids(data.identity()));
         return ofThisData ? data.writtenOn(instance.get()) : data;
+    }
+
+    /** A note that lacks the end of its last id would otherwise count as one about other data. */
+    private static boolean isCutOff(@Nullable String noted, DataDirectory data) {
+        String ids = ids(data.identity());
+        return noted != null && ids.startsWith(noted) && !ids.equals(noted);
     }
 
     private static String ids(Optional<Identity> identity) {

@@ -183,8 +183,9 @@ public final class EtcdData {
             // The note also covers a member that starts now.
             Optional<Identity> identity = WriteAheadLog.in(log).identity();
             String note = InstanceNote.text(instance, identity) + "\n";
-            if (!note.equals(readNote())
-                    && withNote(DataDirectory.UNIDENTIFIED).unreadableNote().isEmpty()) {
+            DataDirectory data = identity.map(ids -> DataDirectory.of(ids.member(), ids.cluster()))
+                    .orElse(DataDirectory.UNIDENTIFIED);
+            if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
                 FilesystemPeersFile.replace(path.resolve(InstanceNote.FILE), note.getBytes(StandardCharsets.UTF_8));
             }

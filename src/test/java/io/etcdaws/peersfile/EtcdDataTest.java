@@ -114,6 +114,7 @@ final class EtcdDataTest {
                 "i-0000000b 69b38ac7138de88d 31c6e9f19e0fb0d9 v2\n",
                 "i-0000000b 69b38ac7138de88d 31c6e9f19e0fb0d9\nvolume=vol-1\n",
                 "i-0000000b 69b38ac7138de88d\n",
+                "i-0000000b 69b38ac7138de88d 31c6e9f1",
                 "v2 i-0000000b\n",
                 "i-00",
                 "\u00ff\u00fe"
