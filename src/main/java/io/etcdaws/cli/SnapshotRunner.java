@@ -60,6 +60,7 @@ final class SnapshotRunner {
         if (session.invocation.has(Option.DRY_RUN)) {
             snapshots.unneeded(snapshots.now()).forEach(id -> session.results.println("would delete " + id));
             session.results.println("nothing was changed");
+            snapshots.catalog().requireAllReadable();
         } else {
             snapshots.prune(snapshots.now(), id -> session.results.println("deleted " + id));
         }

@@ -89,6 +89,16 @@ final class DryRunTest {
         assertEquals(before, files());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"snapshot prune --dry-run", "snapshot prune"})
+    void pruneKeepsASnapshotThatItCannotReadAndFails(String line) throws IOException {
+        Files.writeString(directory.resolve("etcd/c1/2020-01-01T000000Z.json"), "{");
+
+        assertEquals(ExitCode.PEERS_FILE, run(line));
+
+        assertTrue(Files.exists(directory.resolve("etcd/c1/2020-01-01T000000Z.db.gz")));
+    }
+
     @Test
     void pruneDeletesTheSameSnapshotsWithoutTheOption() throws IOException {
         int before = files().size();
