@@ -56,7 +56,8 @@ class StoredFormatsTest {
             @Nullable String fenced,
             @Nullable String replaced)
             throws IOException {
-        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt")).get(line - 1);
+        String text = Files.readAllLines(RELEASED.resolve(commit + "/stored/tags.txt"))
+                .get(line - 1);
         List<InstanceId> confirmed = words(fenced).stream().map(InstanceId::new).toList();
         Optional<PendingRestore> restore = Optional.ofNullable(on)
                 .map(id -> new PendingRestore(new InstanceId(id), confirmed, state.equals("replacing")));
@@ -72,7 +73,10 @@ class StoredFormatsTest {
                 .inspect()
                 .directory();
 
-        assertEquals(DataDirectory.of(MemberId.parseHex("1121dc77de07b2fc"), ClusterId.parseHex("1e8aba2dfc0e331f")).writtenOn(FIRST), found);
+        assertEquals(
+                DataDirectory.of(MemberId.parseHex("1121dc77de07b2fc"), ClusterId.parseHex("1e8aba2dfc0e331f"))
+                        .writtenOn(FIRST),
+                found);
         assertEquals(note("data"), InstanceNote.text(FIRST, found.identity()) + "\n");
     }
 
@@ -94,7 +98,9 @@ class StoredFormatsTest {
                 86016,
                 "d70d460bdd80e5d272713c103d91d32870e9526604778c65f78c95c44e355c92",
                 "3.6.17",
-                List.of(new SnapshotMember("i-00000001", "http://127.141.1.1:2380"), new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
+                List.of(
+                        new SnapshotMember("i-00000001", "http://127.141.1.1:2380"),
+                        new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
 
         assertEquals(new Catalog(List.of(expected), List.of()), snapshots.catalog());
         assertEquals(Optional.of(expected.id()), snapshots.lastDrilled());

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Joining a cluster that serves, or only following it. */
 class JoinIT extends WholeProgramTest {
@@ -97,9 +99,11 @@ class JoinIT extends WholeProgramTest {
         LabGroup.awaitMembers(group.nodes());
     }
 
-    @Test
-    void logsInToAClusterThatRequiresAPassword() throws IOException {
-        LabGroup group = groupOf(1).serving();
+    /** The newer etcd requires a login even for its status, so the node waits before it asks for any change. */
+    @ParameterizedTest
+    @CsvSource({"V3_5, 9", "CURRENT, 7"})
+    void logsInToAClusterThatRequiresAPassword(Etcd version, int withoutPassword) throws IOException {
+        LabGroup group = groupOf(1, version).serving();
         LabNode member = group.node(0);
         member.etcdctl("user", "add", "root:secret").succeeded();
         member.etcdctl("user", "grant-role", "root", "root").succeeded();
@@ -107,7 +111,7 @@ class JoinIT extends WholeProgramTest {
         group.cloud().setDesired(2);
         LabNode joining = group.launch();
 
-        assertEnds(9, "user", joining.run("--once", "--timeout", "20s"));
+        assertEnds(withoutPassword, "ETCD_AWS_ETCD_USERNAME", joining.run("--once", "--timeout", "20s"));
 
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         for (LabNode node : group.nodes()) {
