@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.etcdaws.Samples;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.snapshot.S3Store;
+import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -118,12 +121,11 @@ class SnapshotIT extends WholeProgramTest {
         LabNode node = usingServer(group.node(0), "pruned");
         try (SnapshotStore store = store("pruned", S3Server.URL)) {
             Instant newest = Instant.parse("2026-01-31T12:00:00Z");
-            IntStream.range(0, 1100).parallel().forEach(i -> {
-                Instant at = newest.minus(Duration.ofHours(1).multipliedBy(i));
-                write(store, group.name() + "/c1/" + at.toString().replace(":", "") + ".json");
-            });
-            IntStream.range(0, 9)
-                    .forEach(day -> write(store, group.name() + "-2/c1/2020-01-0" + (day + 1) + "T000000Z.json"));
+            IntStream.range(0, 1100)
+                    .parallel()
+                    .forEach(hours -> describe(store, group.name(), newest.minus(Duration.ofHours(hours))));
+            IntStream.range(2000, 2009)
+                    .forEach(days -> describe(store, group.name() + "-2", newest.minus(Duration.ofDays(days))));
 
             long deleted = node.run("snapshot", "prune").succeeded().lines().count();
 
@@ -134,8 +136,10 @@ class SnapshotIT extends WholeProgramTest {
         }
     }
 
-    private static void write(SnapshotStore store, String name) {
-        try (SnapshotStore.Upload file = store.create(name)) {
+    private static void describe(SnapshotStore store, String group, Instant at) {
+        Snapshot snapshot = new Snapshot(new SnapshotId(Samples.CLUSTER, at), at, 1, 0, "", "3.5.16", List.of());
+        try (SnapshotStore.Upload file = store.create(group + "/" + snapshot.id() + ".json")) {
+            file.write(snapshot.toJson().getBytes(StandardCharsets.UTF_8));
             file.commit();
         } catch (IOException e) {
             throw new AssertionError(e);
