@@ -36,7 +36,7 @@ final class EtcdCalibrationIT {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"ETCD_34, V3_4", "ETCD_35, V3_5_OLD", "ETCD_36, V3_5_OLD"})
+    @CsvSource({"ETCD_34, V3_4", "ETCD_35, V3_5_OLD", "ETCD_36, V3_5"})
     void theModelAnswersAsEtcdDoes(String variable, EtcdModel.Version version) {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
