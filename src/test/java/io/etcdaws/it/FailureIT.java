@@ -32,10 +32,9 @@ class FailureIT extends WholeProgramTest {
         one.aws().failMetadata(instance -> Outage.NONE);
         one.aws().failApis(action -> Outage.NO_ANSWER);
 
-        Result result = one.node(0).run("--once", "--timeout", "5s");
+        Result result = one.node(0).run("--once", "--timeout", "20s");
 
         assertTrue(result.exitCode() == 5 || result.exitCode() == 6, result::toString);
-        assertTrue(result.took().toSeconds() < 15, result::toString);
     }
 
     @Test

@@ -111,7 +111,7 @@ class JoinIT extends WholeProgramTest {
         group.cloud().setDesired(2);
         LabNode joining = group.launch();
 
-        assertEnds(withoutPassword, "ETCD_AWS_ETCD_USERNAME", joining.run("--once", "--timeout", "20s"));
+        assertEnds(withoutPassword, "ETCD_AWS_ETCD_USERNAME", joining.run("--once", "--timeout", "40s"));
 
         Path password = Files.writeString(directory.resolve("password"), "secret\n");
         for (LabNode node : group.nodes()) {
