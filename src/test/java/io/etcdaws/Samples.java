@@ -10,9 +10,11 @@ import io.etcdaws.membership.DataDirectory;
 import io.etcdaws.membership.Database;
 import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.Group;
+import io.etcdaws.membership.Hooks;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
+import io.etcdaws.membership.LastSnapshot;
 import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
@@ -146,7 +148,19 @@ public final class Samples {
 
     /** What a process knows in its first round. */
     public static Continuity firstRound(Optional<Notice> notice) {
-        return new Continuity(false, empty(), notice, T0, Map.of(), Map.of(), empty(), empty(), false, false, false);
+        return new Continuity(
+                false,
+                empty(),
+                notice,
+                T0,
+                Map.of(),
+                Map.of(),
+                empty(),
+                empty(),
+                empty(),
+                Hooks.UNKNOWN,
+                LastSnapshot.IMPOSSIBLE,
+                false);
     }
 
     /** The start of a write-ahead log of etcd 3.4.23 and 3.6.7, with different ids for each number. */

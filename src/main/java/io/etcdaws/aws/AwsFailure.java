@@ -50,6 +50,17 @@ public final class AwsFailure extends RuntimeException {
             "SignatureDoesNotMatch",
             "UnrecognizedClientException");
 
+    /** Errors with a status below 500 that pass by themselves: another change is under way, or a page has expired. */
+    private static final Set<String> PASSING = Set.of(
+            "AlreadyExists",
+            "InvalidNextToken",
+            "InvalidPaginationToken",
+            "RequestAbortedException",
+            "RequestTimeout",
+            "RequestTimeoutException",
+            "ResourceInUse",
+            "ScalingActivityInProgress");
+
     private final Kind kind;
     private final boolean retryable;
 
@@ -124,8 +135,14 @@ public final class AwsFailure extends RuntimeException {
                     + action + " in the role of the instance";
             return new AwsFailure(Kind.DENIED, action + " was denied (" + said + ")" + advice, false, answer);
         }
-        // The caller has just read this group, so this answer of AWS may be outdated.
-        boolean retryable = answer.statusCode() >= 500 || text.startsWith("AutoScalingGroup name not found");
+        if (code.equals("LimitExceeded") && action.endsWith("Tags")) {
+            String advice = ". A group can have 50 tags: remove one";
+            return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")" + advice, false, answer);
+        }
+        boolean retryable = answer.statusCode() >= 500
+                || PASSING.contains(code)
+                // The caller has just read this group, so this answer of AWS may be outdated.
+                || text.startsWith("AutoScalingGroup name not found");
         return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")", retryable, answer);
     }
 

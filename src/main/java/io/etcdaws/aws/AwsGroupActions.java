@@ -65,6 +65,13 @@ public final class AwsGroupActions implements GroupActions {
         return callHook(node, transition, "autoscaling:RecordLifecycleActionHeartbeat", request, "is extended");
     }
 
+    @Override
+    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+        return hooks.containsKey(Transition.TERMINATING)
+                ? missingHooks(node, group).thenApply(missing -> !missing.containsKey(Transition.TERMINATING))
+                : completedFuture(false);
+    }
+
     /** The configured lifecycle hooks that the group does not have. */
     public CompletionStage<Map<Transition, String>> missingHooks(Node node, String group) {
         String action = "autoscaling:DescribeLifecycleHooks";

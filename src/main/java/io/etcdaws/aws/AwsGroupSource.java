@@ -27,6 +27,7 @@ public final class AwsGroupSource implements GroupSource {
     private final CompletableFuture<SdkTransport> transport;
     private final AwsService<AutoScalingAsyncClient> autoScaling;
     private final AwsService<Ec2AsyncClient> ec2;
+    private final InstanceWeights weights;
 
     private AwsGroupSource(ActorSystem<?> system, AwsSettings settings, CallListener listener) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -37,6 +38,7 @@ public final class AwsGroupSource implements GroupSource {
                 region -> transport.join().configure(AutoScalingAsyncClient.builder(), region), blocking, listener);
         this.ec2 = new AwsService<>(
                 region -> transport.join().configure(Ec2AsyncClient.builder(), region), blocking, listener);
+        this.weights = new InstanceWeights(ec2);
     }
 
     /** Starts to create the client for the likely region, while the metadata is still being read. */
@@ -91,7 +93,7 @@ public final class AwsGroupSource implements GroupSource {
     }
 
     private GroupSearch groups(Node node) {
-        return new GroupSearch(settings, autoScaling, node);
+        return new GroupSearch(settings, autoScaling, weights, node);
     }
 
     private InstanceSearch instances(Node node) {

@@ -5,7 +5,7 @@ import io.etcdaws.membership.Transition;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes the auto scaling group. One attempt each. Each returns a description for people; failures are {@link
+ * Changes the auto scaling group. One attempt each. A change returns a description for people; failures are {@link
  * AwsFailure}s.
  */
 public interface GroupActions {
@@ -20,4 +20,7 @@ public interface GroupActions {
      * 48 hours or 100 timeouts.
      */
     CompletionStage<String> hold(Node node, String group, Transition transition);
+
+    /** Whether a terminate hook is configured, and the group has it. */
+    CompletionStage<Boolean> hasTerminateHook(Node node, String group);
 }

@@ -11,8 +11,10 @@ import io.etcdaws.membership.LifecycleState.Standing;
 import io.etcdaws.membership.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,7 +30,8 @@ import software.amazon.awssdk.services.autoscaling.model.Filter;
 import software.amazon.awssdk.services.autoscaling.model.TagDescription;
 
 /** Finds the auto scaling group of the members. Its instances lack what only EC2 knows: their states and addresses. */
-record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> autoScaling, Node node) {
+record GroupSearch(
+        AwsSettings settings, AwsService<AutoScalingAsyncClient> autoScaling, InstanceWeights weights, Node node) {
     static final String DESCRIBE_GROUPS = "autoscaling:DescribeAutoScalingGroups";
     private static final String DESCRIBE_INSTANCES = "autoscaling:DescribeAutoScalingInstances";
     private static final int PAGE_SIZE = 100;
@@ -145,10 +148,20 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
                         (client, token) -> client.describeAutoScalingGroups(
                                 it -> select.accept(it.maxRecords(PAGE_SIZE).nextToken(token))),
                         DescribeAutoScalingGroupsResponse::autoScalingGroups)
-                .thenApply(groups -> groups.filter(matches).map(this::toGroup).toList());
+                .thenCompose(groups -> withWeights(groups.filter(matches).toList()));
     }
 
-    private Group toGroup(AutoScalingGroup group) {
+    private CompletionStage<List<Group>> withWeights(List<AutoScalingGroup> groups) {
+        CompletionStage<Stream<Group>> all = CompletableFuture.completedFuture(Stream.empty());
+        for (AutoScalingGroup group : groups) {
+            all = all.thenCombine(
+                    weights.of(group, node),
+                    (before, found) -> Stream.concat(before, Stream.of(toGroup(group, found))));
+        }
+        return all.thenApply(Stream::toList);
+    }
+
+    private Group toGroup(AutoScalingGroup group, Map<InstanceId, Integer> weighted) {
         List<Instance> instances = group.instances().stream()
                 .map(it -> toInstance(it.instanceId(), it.lifecycleStateAsString(), it.availabilityZone()))
                 .toList();
@@ -158,7 +171,7 @@ record GroupSearch(AwsSettings settings, AwsService<AutoScalingAsyncClient> auto
                 .filter(value -> value != null && !value.isBlank())
                 .findFirst()
                 .map(ClusterTag::parse);
-        return new Group(group.autoScalingGroupName(), group.desiredCapacity(), instances, tag);
+        return new Group(group.autoScalingGroupName(), group.desiredCapacity(), instances, tag, weighted);
     }
 
     private static Instance toInstance(String id, String state, String zone) {

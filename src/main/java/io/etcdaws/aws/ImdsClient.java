@@ -10,10 +10,12 @@ import com.google.gson.JsonParser;
 import io.etcdaws.aws.AwsSettings.IpFamily;
 import io.etcdaws.aws.PooledHttp.Response;
 import io.etcdaws.membership.Address;
+import io.etcdaws.membership.Announcements;
+import io.etcdaws.membership.Announcements.Rebalance;
+import io.etcdaws.membership.Announcements.SpotAction;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
-import io.etcdaws.membership.Notice.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,9 +41,6 @@ public final class ImdsClient implements InstanceMetadata {
     private static final String TARGET_STATE = "/latest/meta-data/autoscaling/target-lifecycle-state";
     private static final String SPOT_ACTION = "/latest/meta-data/spot/instance-action";
     private static final String REBALANCE = "/latest/meta-data/events/recommendations/rebalance";
-
-    /** The target states of an instance that is being terminated. */
-    private static final Set<String> ENDS = Set.of("Terminated", "Warmed:Terminated");
 
     /** Saves a request for each reading; the service allows six hours. */
     private static final int TOKEN_SECONDS = 3 * 60 * 60;
@@ -81,37 +80,46 @@ public final class ImdsClient implements InstanceMetadata {
 
     @Override
     public CompletionStage<Optional<Notice>> notice() {
-        // The strongest notice first; the weaker ones are then not needed.
-        return readNotice(TARGET_STATE, this::termination)
-                .thenCompose(found ->
-                        found.isPresent() ? completedFuture(found) : readNotice(SPOT_ACTION, this::interruption))
-                .thenCompose(
-                        found -> found.isPresent() ? completedFuture(found) : readNotice(REBALANCE, this::rebalance));
+        return readIfPresent(TARGET_STATE, this::targetState)
+                .thenCompose(target -> readIfPresent(SPOT_ACTION, this::spotAction)
+                        .thenCompose(spot -> readIfPresent(REBALANCE, this::rebalance)
+                                .thenApply(rebalance -> noticeIn(target, spot, rebalance))));
     }
 
-    private CompletionStage<Optional<Notice>> readNotice(String path, Function<String, Optional<Notice>> parse) {
-        return get(path).thenApply(reply -> reply.status() == 404 ? Optional.empty() : parse.apply(body(path, reply)));
+    /** An item of the metadata, or why it cannot be read. */
+    private record Item<T>(Optional<T> value, Optional<AwsFailure> failure) {}
+
+    private <T> CompletionStage<Item<T>> readIfPresent(String path, Function<String, T> parse) {
+        return get(path)
+                .thenApply(reply ->
+                        Optional.of(reply).filter(it -> it.status() != 404).map(it -> parse.apply(body(path, it))))
+                .handle((value, failure) -> failure == null
+                        ? new Item<>(value, Optional.empty())
+                        : new Item<T>(Optional.empty(), Optional.of(AwsFailure.unwrap(failure))));
     }
 
-    private Optional<Notice> termination(String state) {
+    /** An item that cannot be read must neither hide a certain notice, nor look as if there were none. */
+    private static Optional<Notice> noticeIn(Item<String> target, Item<SpotAction> spot, Item<Rebalance> rebalance) {
+        Optional<Notice> notice = new Announcements(target.value(), spot.value(), rebalance.value()).notice();
+        Optional<AwsFailure> failure = target.failure().or(spot::failure).or(rebalance::failure);
+        if (failure.isPresent() && notice.filter(Notice::isCertain).isEmpty()) {
+            throw failure.get();
+        }
+        return notice;
+    }
+
+    private String targetState(String state) {
         requireForm(TARGET_STATE, state, LIFECYCLE_FORM, "a lifecycle state");
-        String text = "the auto scaling group is terminating this instance (target lifecycle state " + state + ")";
-        return ENDS.contains(state) ? Optional.of(new Notice(Kind.TERMINATING, text)) : Optional.empty();
+        return state;
     }
 
-    private Optional<Notice> interruption(String body) {
+    private SpotAction spotAction(String body) {
         JsonObject document = document(SPOT_ACTION, body);
-        String action = required(SPOT_ACTION, document, "action");
-        // After a stop or hibernation, an instance returns.
-        Kind kind = action.equals("terminate") ? Kind.INTERRUPTED : Kind.AT_RISK;
-        String time = text(document, "time").map(at -> " at " + at).orElse("");
-        return Optional.of(new Notice(kind, "EC2 will " + action + " this spot instance" + time));
+        return new SpotAction(required(SPOT_ACTION, document, "action"), text(document, "time"));
     }
 
-    private Optional<Notice> rebalance(String body) {
-        JsonObject document = document(REBALANCE, body);
-        String time = text(document, "noticeTime").map(at -> " since " + at).orElse("");
-        return Optional.of(new Notice(Kind.AT_RISK, "EC2 recommends replacing this spot instance" + time));
+    private Rebalance rebalance(String body) {
+        return new Rebalance(text(document(REBALANCE, body), "noticeTime"));
     }
 
     /** Retries once with a new token if the old one has expired. */

@@ -16,6 +16,7 @@ import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.PeersFileWriter;
+import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
@@ -45,6 +46,11 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
     interface Listeners {
         /** Starts what listens to the rounds. It ends with the reconciler. */
         RoundListener start(ActorContext<?> context, Settings settings, HttpEtcdClient client);
+
+        default Optional<LastSnapshots.Saver> snapshots(
+                ActorContext<?> context, Settings settings, HttpEtcdClient client) {
+            return Optional.empty();
+        }
 
         default CallListener awsCalls() {
             return CallListener.NONE;
@@ -95,6 +101,7 @@ record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
                         "peers-file-writer",
                         PeersFileWriter.dispatcher()),
                 changeCommand(context),
+                listeners.snapshots(context, settings, etcdClient),
                 new MachineFiles(settings, peersFile, current -> {
                     etcdClient.use(current);
                     listeners.credentialsRead(current);

@@ -12,16 +12,23 @@ import io.etcdaws.management.OwnEtcd;
 import io.etcdaws.management.Readiness;
 import io.etcdaws.management.Status;
 import io.etcdaws.membership.Backups;
+import io.etcdaws.membership.Endpoint;
 import io.etcdaws.membership.PeerState;
 import io.etcdaws.membership.Policy.Role;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.restore.LocalDrill;
+import io.etcdaws.snapshot.ImmediateSnapshot;
+import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotKeeper;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -30,9 +37,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -117,6 +126,27 @@ final class PeriodicAssembly implements Assembly.Listeners {
             listeners.add(startDatabaseKeeper(context, settings, client));
         }
         return RoundListener.all(listeners);
+    }
+
+    /** Not the keeper's task: a drill may keep it busy for longer than a spot instance has left. */
+    @Override
+    public Optional<LastSnapshots.Saver> snapshots(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
+        ActorSystem<?> system = context.getSystem();
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        return settings.snapshots()
+                .location()
+                .map(location -> seen -> CompletableFuture.supplyAsync(
+                        () -> {
+                            Endpoint own = settings.etcd().endpoint(seen.self().address());
+                            try (SnapshotStore store = SnapshotStores.open(location, settings, seen, system)) {
+                                Snapshot saved = ImmediateSnapshot.save(
+                                        Snapshots.of(store, seen.group().name()), () -> client.snapshot(own));
+                                return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+                            } catch (IOException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        blocking));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.cli;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.AwsGroupActions;
 import io.etcdaws.aws.AwsGroupSource;
+import io.etcdaws.aws.BlockingCall;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.CredentialsException;
@@ -107,10 +108,9 @@ final class Session implements AutoCloseable {
     <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
         AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
         try {
-            return action.apply(group.actions()).toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw new CommandFailed(
-                    ExitCode.AWS, String.valueOf(AwsFailure.unwrap(e).getMessage()));
+            return BlockingCall.await(settings.aws(), () -> action.apply(group.actions()));
+        } catch (AwsFailure e) {
+            throw new CommandFailed(ExitCode.AWS, e.getMessage());
         } finally {
             group.close();
         }

@@ -35,7 +35,7 @@ final class NodeView {
         }
         if (view.isPresent()) {
             return Headline.of(
-                    voters, healthy, seen.group().desiredCapacity(), view.get().noSpace());
+                    voters, healthy, seen.group().desiredInstances(), view.get().noSpace());
         }
         if (seen.group().clusterTag().filter(tag -> !tag.forming()).isEmpty()) {
             return Headline.NO_CLUSTER;

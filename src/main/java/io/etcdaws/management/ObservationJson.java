@@ -55,6 +55,7 @@ public final class ObservationJson {
         JsonObject json = new JsonObject();
         json.addProperty("name", group.name());
         json.addProperty("desiredCapacity", group.desiredCapacity());
+        json.addProperty("desiredInstances", group.desiredInstances());
         group.clusterTag().ifPresent(tag -> json.addProperty("clusterTag", tag.toString()));
         json.addProperty("unchangedForMillis", observation.groupStableFor().toMillis());
         JsonArray instances = new JsonArray();

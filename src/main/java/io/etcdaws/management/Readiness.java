@@ -124,10 +124,8 @@ public final class Readiness implements RoundListener {
         Optional<String> lifecycle = seen.lifecycle()
                 .filter(state -> state.standing() == LifecycleState.Standing.LEAVING)
                 .map(state -> "lifecycle state " + state);
-        Optional<String> notice = seen.continuity()
-                .notice()
-                .filter(it -> it.kind() != Notice.Kind.AT_RISK)
-                .map(Notice::detail);
+        Optional<String> notice =
+                seen.continuity().notice().filter(Notice::isCertain).map(Notice::detail);
         Optional<String> decided = made.filter(decision -> !(decision instanceof TransferLeadership))
                 .map(Decision::reason)
                 .filter(reason -> reason.rule().isLeaving())

@@ -140,7 +140,8 @@ public final class Status implements RoundListener {
                 .ifPresent(it -> problems.add(new Problem("the last round failed: " + it.result(), "etcd-aws doctor")));
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
                 .ifPresent(text -> problems.add(new Problem(text, "correct it")));
-        notice().map(it -> "this instance is terminating: " + it.detail())
+        notice().filter(it -> it.kind() != Notice.Kind.WARM_POOL)
+                .map(it -> "this instance is terminating: " + it.detail())
                 .ifPresent(text -> problems.add(new Problem(text, "wait for its replacement; it joins by itself")));
         return problems;
     }

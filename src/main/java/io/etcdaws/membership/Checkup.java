@@ -100,11 +100,11 @@ public final class Checkup {
     private void checkAws() {
         end("metadata", "this is " + seen.self().id() + " at " + seen.self().address());
         Group group = seen.group();
-        if (group.expected().size() != group.desiredCapacity()) {
+        if (group.expected().size() != group.desiredInstances()) {
             fail(
                     "group",
                     group.name() + " has " + group.expected().size() + " of "
-                            + Describe.count(group.desiredCapacity(), "instance"),
+                            + Describe.count(group.desiredInstances(), "instance"),
                     "wait until AWS has launched the others. If it does not: aws autoscaling describe-scaling-activities"
                             + " --auto-scaling-group-name " + group.name());
         }

@@ -284,7 +284,7 @@ public final class Conditions {
                     Kind.EVEN_VOTERS,
                     voters + " voters tolerate no more failures than " + (voters - 1),
                     "aws autoscaling set-desired-capacity --auto-scaling-group-name " + group.name()
-                            + " --desired-capacity " + (voters + 1));
+                            + " --desired-capacity " + group.capacityForOneMore());
         }
     }
 
@@ -295,7 +295,7 @@ public final class Conditions {
         view.voters().forEach(voter -> observation.instanceOf(voter).ifPresent(it -> members.add(it.id())));
         return view.members().size() == members.size()
                 && members.equals(expected)
-                && expected.size() == group.desiredCapacity();
+                && expected.size() == group.desiredInstances();
     }
 
     private void checkTag(ClusterView view) {
@@ -311,13 +311,15 @@ public final class Conditions {
     }
 
     private void checkTagRefused() {
-        if (observation.continuity().tagRefused()) {
-            add(
-                    Kind.TAG_REFUSED,
-                    "AWS does not allow this node to tag group " + group.name() + " with its cluster",
-                    "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the group's tag"
-                            + " (group.cluster-tag) yourself");
-        }
+        boolean tagged = group.clusterTag().filter(tag -> !tag.forming()).isPresent();
+        observation
+                .continuity()
+                .tagRefusal()
+                .filter(refusal -> !tagged || observation.tagRefusal().isPresent())
+                .ifPresent(refusal -> add(
+                        Kind.TAG_REFUSED,
+                        "AWS refuses to tag group " + group.name() + " with its cluster: " + refusal.why(),
+                        "correct this, or set the group's tag (group.cluster-tag) yourself"));
     }
 
     private void add(Kind kind, String message, String fix) {

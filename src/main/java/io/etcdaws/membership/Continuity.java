@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +17,7 @@ import java.util.Optional;
  * @param learnersIdleSince since when each learner has made no progress
  * @param overdue a change that is another node's turn to make
  * @param untaggedSince since when only the group's tag has been missing
- * @param tagRefused whether AWS does not allow the tag
- * @param lifecycleHandled whether the lifecycle action of this instance's present state is completed, or is not
- *     ours
+ * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
  * @param transferred whether the leadership was already transferred because of the notice
  */
 public record Continuity(
@@ -30,11 +29,17 @@ public record Continuity(
         Map<MemberId, Instant> learnersIdleSince,
         Optional<Overdue> overdue,
         Optional<Instant> untaggedSince,
-        boolean tagRefused,
-        boolean lifecycleHandled,
+        Optional<TagRefusal> tagRefusal,
+        Hooks hooks,
+        LastSnapshot lastSnapshot,
         boolean transferred) {
     /** A change that is another node's turn to make, and when it was first due. */
     public record Overdue(MembershipChange change, Instant since) {}
+
+    public record TagRefusal(String why, Instant at) {
+        /** A permission may be granted at any time. */
+        public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
+    }
 
     public Continuity {
         lost = Map.copyOf(lost);

@@ -1,7 +1,6 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.Decision.ChangeMembership;
-import io.etcdaws.membership.Decision.CompleteLifecycle;
 import io.etcdaws.membership.Decision.Refuse;
 import io.etcdaws.membership.Decision.Wait;
 import io.etcdaws.membership.Decision.WritePeersFile;
@@ -62,7 +61,7 @@ public final class Decider {
             case SEVERAL_CLUSTERS ->
                 found.isSeveral() && found.serves() ? Optional.of(decideForSeveralClusters()) : Optional.empty();
             case CONFIRM_GROUP_LOSS -> GroupLoss.decide(observation, policy);
-            case ENTER_WARM_POOL -> completeWarmPoolLaunch();
+            case ENTER_WARM_POOL -> WarmPool.completeLaunch(observation, policy);
             case LEAVE_IF_AT_RISK ->
                 found.withQuorum().flatMap(view -> Leaving.decideIfAtRisk(view, observation, policy));
             case START_WITH_OWN_DATA ->
@@ -89,28 +88,12 @@ public final class Decider {
             case PROMOTE_LEARNER -> periodic.flatMap(PeriodicRules::promoteReadyLearner);
             case REMOVE_STUCK_LEARNER -> periodic.flatMap(PeriodicRules::removeStuckLearner);
             case CORRECT_PEER_URL -> periodic.flatMap(PeriodicRules::correctPeerUrl);
+            case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicRules::replaceRootVolume);
             case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicRules::waitForOthers);
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicRules::keepMembers);
             // It runs beside the rounds, see Defragmentation.
             case DEFRAGMENT -> Optional.empty();
         };
-    }
-
-    /** Completes the launch hook of a new instance in the warm pool, because it only joins when it leaves the pool. */
-    private Optional<Decision> completeWarmPoolLaunch() {
-        boolean isNew = !observation.dataDirectory().holdsData();
-        if (policy.periodic().isEmpty() || !isNew || observation.continuity().lifecycleHandled()) {
-            return Optional.empty();
-        }
-        return observation
-                .lifecycle()
-                .filter(state -> state.standing() == LifecycleState.Standing.WARM_POOL)
-                .filter(state -> state.waitsAt(Transition.LAUNCHING))
-                .map(state -> new CompleteLifecycle(
-                        Transition.LAUNCHING,
-                        Rule.ENTER_WARM_POOL.because(
-                                "this instance goes to the warm pool; it joins the cluster when it leaves the pool",
-                                "lifecycle state: " + state)));
     }
 
     /** Starts the data unless its own cluster has quorum and a member list: the later rules then know more. */

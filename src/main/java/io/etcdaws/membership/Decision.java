@@ -187,7 +187,15 @@ public sealed interface Decision {
         public String summary() {
             return switch (transition) {
                 case LAUNCHING -> "report this instance as ready to the auto scaling group";
-                case TERMINATING -> "let the auto scaling group terminate this instance";
+                case TERMINATING -> "let the auto scaling group " + nextStepOfGroup();
+            };
+        }
+
+        private String nextStepOfGroup() {
+            return switch (reason.rule()) {
+                case ENTER_WARM_POOL -> "put this instance into its warm pool";
+                case REPLACE_ROOT_VOLUME -> "replace the root volume of this instance";
+                default -> "terminate this instance";
             };
         }
 
@@ -203,7 +211,7 @@ public sealed interface Decision {
         public String summary() {
             return switch (transition) {
                 case LAUNCHING -> "delay the launch of this instance and wait for " + waitingFor;
-                case TERMINATING -> "delay the termination of this instance and wait for " + waitingFor;
+                case TERMINATING -> "extend the terminate hook and wait for " + waitingFor;
             };
         }
 

@@ -78,7 +78,7 @@ public final class Defragmentation {
     /** The next step, if these databases are to be defragmented. */
     public static MaintenanceStep next(Observation seen, BiPredicate<Member, Database> due) {
         return SeenCluster.withQuorum(seen)
-                .map(view -> new Defragmentation(view, seen.group().desiredCapacity()).next(due))
+                .map(view -> new Defragmentation(view, seen.group().desiredInstances()).next(due))
                 .orElseGet(() -> new Wait("there is no cluster with quorum"));
     }
 

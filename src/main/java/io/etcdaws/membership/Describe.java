@@ -53,6 +53,10 @@ public final class Describe {
         return view.members().stream().map(member -> member(member, view)).toList();
     }
 
+    static String toAllowTag(String refusal) {
+        return "make AWS accept the group's tag: " + refusal;
+    }
+
     /** Names the voters that do not count for the quorum; appended to a reason. */
     static String missingVoters(List<Member> voters, ClusterView view) {
         return voters.stream()
@@ -66,7 +70,7 @@ public final class Describe {
         Group group = observation.group();
         List<String> lines = new ArrayList<>();
         lines.add("group " + group.name() + " has " + group.expected().size() + " of "
-                + count(group.desiredCapacity(), "instance")
+                + count(group.desiredInstances(), "instance")
                 + group.clusterTag().map(tag -> ", cluster " + tag).orElse(""));
         Set<Address> described = new HashSet<>();
         for (Instance instance : group.instances()) {

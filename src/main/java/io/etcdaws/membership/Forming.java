@@ -153,10 +153,11 @@ record Forming(Observation observation, Policy policy) {
         }
         Reason reason =
                 RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));
-        String fix = "allow autoscaling:CreateOrUpdateTags in the role of the instances, or set the"
-                + " group's tag (group.cluster-tag) to \"" + tag + "\"";
-        boolean refused = observation.continuity().tagRefused();
-        return Optional.of(refused ? new Refuse(fix, reason) : new WriteTag(tag, reason));
+        String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
+        return Optional.of(observation
+                .tagRefusal()
+                .<Decision>map(why -> new Refuse(Describe.toAllowTag(why) + byHand, reason))
+                .orElseGet(() -> new WriteTag(tag, reason)));
     }
 
     /** Starts etcd if the node may have data that is not visible. */
@@ -244,7 +245,7 @@ record Forming(Observation observation, Policy policy) {
 
     private Optional<Decision> waitForCompleteGroup() {
         List<Instance> expected = observation.group().expected();
-        int desired = observation.group().desiredCapacity();
+        int desired = observation.group().desiredInstances();
         List<String> evidence = expected.stream().map(Describe::instance).toList();
         if (desired == 0) {
             return Optional.of(Wait.forOthers(

@@ -7,15 +7,72 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** An auto scaling group with all its instances, sorted by id. */
-public record Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
+/**
+ * An auto scaling group with all its instances, sorted by id.
+ *
+ * @param desiredCapacity in the group's own unit; see {@link #desiredInstances}
+ * @param weights how much each instance counts toward the desired capacity; 1 if it is missing
+ */
+public record Group(
+        String name,
+        int desiredCapacity,
+        List<Instance> instances,
+        Optional<ClusterTag> clusterTag,
+        Map<InstanceId, Integer> weights) {
     public Group {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
+        weights = Map.copyOf(weights);
+    }
+
+    /** A group whose desired capacity counts instances. */
+    public Group(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
+        this(name, desiredCapacity, instances, clusterTag, Map.of());
     }
 
     public Group withInstances(List<Instance> others) {
-        return new Group(name, desiredCapacity, others, clusterTag);
+        return new Group(name, desiredCapacity, others, clusterTag, weights);
+    }
+
+    /**
+     * The desired capacity as a number of instances. If weights differ, it errs upwards: missing instances count as the lightest, and an
+     * instance is surplus only if the heaviest could go. So more than half of this number is always more than half of the capacity.
+     */
+    public int desiredInstances() {
+        if (weights.isEmpty() || desiredCapacity == 0) {
+            return desiredCapacity;
+        }
+        List<Integer> heaviestFirst = expected().stream()
+                .map(instance -> weights.getOrDefault(instance.id(), 1))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        long surplus = heaviestFirst.stream().mapToLong(Integer::longValue).sum() - desiredCapacity;
+        int count = heaviestFirst.size();
+        if (surplus < 0) {
+            return count - (int) Math.floorDiv(surplus, lightest());
+        }
+        for (int weight : heaviestFirst) {
+            surplus -= weight;
+            if (surplus >= 0) {
+                count--;
+            }
+        }
+        return count;
+    }
+
+    /** The desired capacity at which the group launches one more instance. */
+    int capacityForOneMore() {
+        return lightest()
+                + expected().stream()
+                        .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))
+                        .sum();
+    }
+
+    private int lightest() {
+        return instances.stream()
+                .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))
+                .min()
+                .orElse(1);
     }
 
     public Set<InstanceId> instanceIds() {

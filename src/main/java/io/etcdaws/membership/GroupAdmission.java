@@ -19,17 +19,20 @@ final class GroupAdmission {
                     Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
         }
         Optional<Notice> notice = observation.continuity().notice().filter(Notice::isCertain);
+        String inPool = "this instance is in the warm pool of group " + group;
         if (notice.isPresent()) {
-            return Optional.of(refusal(
-                    rule.because("this instance is terminating", notice.get().evidence())));
+            String heard = notice.get().evidence();
+            return Optional.of(
+                    notice.get().kind() == Notice.Kind.WARM_POOL
+                            ? WarmPool.waitToLeave(rule.because(inPool, heard))
+                            : refusal(rule.because("this instance is terminating", heard)));
         }
         if (self.get().expected()) {
             return Optional.empty();
         }
         String evidence = Describe.instance(self.get());
         if (self.get().is(LifecycleState.Standing.WARM_POOL)) {
-            Reason reason = rule.because("this instance is in the warm pool of group " + group, evidence);
-            return Optional.of(Wait.forOthers("this instance to leave the warm pool", reason));
+            return Optional.of(WarmPool.waitToLeave(rule.because(inPool, evidence)));
         }
         return Optional.of(
                 refusal(rule.because("group " + group + " is terminating or detaching this instance", evidence)));

@@ -72,7 +72,7 @@ record Joining(ClusterView view, Observation observation, Policy policy) {
     private Optional<Decision> waitForTaggedCluster() {
         Group group = observation.group();
         return group.clusterTag()
-                .filter(tag -> group.expected().size() < group.desiredCapacity())
+                .filter(tag -> group.expected().size() < group.desiredInstances())
                 .filter(tag -> !tag.forming() && !tag.names(view.id()))
                 .filter(tag -> !policy.givesUp(tag.cluster()))
                 .map(tag -> Wait.untilSafe(

@@ -2,9 +2,10 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
-import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Decision.TransferLeadership;
 import io.etcdaws.membership.Decision.Wait;
+import io.etcdaws.membership.LastSnapshot.Attempt;
+import io.etcdaws.membership.LastSnapshot.Cause;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice.Kind;
 import io.etcdaws.membership.PeerState.NotServing;
@@ -27,12 +28,14 @@ public final class Leaving {
     private final Observation observation;
     private final Policy policy;
     private final Periodic periodic;
+    private final LeavingData data;
 
     private Leaving(Notice notice, Observation observation, Policy policy, Periodic periodic) {
         this.notice = notice;
         this.observation = observation;
         this.policy = policy;
         this.periodic = periodic;
+        this.data = new LeavingData(observation);
     }
 
     /** The decision of a terminating node; empty for other nodes. */
@@ -40,25 +43,6 @@ public final class Leaving {
         return ifNoticed(observation, policy)
                 .filter(leaving -> leaving.notice.isCertain())
                 .map(leaving -> leaving.prepareTermination(found));
-    }
-
-    /**
-     * Whether a terminating instance extends its hook between rounds. It does until a round lets it terminate, so that
-     * a full disk or another failure cannot cost its data. A restore on another node may be waiting for its
-     * termination.
-     *
-     * @param group as it was seen last
-     * @param last the last decision, which may be older than the notice
-     */
-    public static boolean keepsInstance(Group group, Optional<Decision> last) {
-        return group.desiredCapacity() > 0
-                && last.filter(Leaving::allowsTermination).isEmpty();
-    }
-
-    private static boolean allowsTermination(Decision decided) {
-        return decided instanceof CompleteLifecycle complete
-                ? complete.transition() == Transition.TERMINATING
-                : decided.reason().rule() == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle);
     }
 
     /** The decision of a node that EC2 may terminate soon; empty if there is nothing to do. */
@@ -87,10 +71,14 @@ public final class Leaving {
     }
 
     private Decision prepareTermination(FoundClusters found) {
+        if (notice.kind() == Kind.WARM_POOL && !data.mayHoldData()) {
+            Optional<Decision> launched = WarmPool.completeLaunch(observation, policy);
+            if (launched.isPresent()) {
+                return launched.get();
+            }
+        }
         if (observation.group().desiredCapacity() == 0) {
-            return allowTermination(
-                    "the group's desired capacity is 0, so the whole cluster is being shut down; members and data"
-                            + " stay as they are");
+            return shutDown(found);
         }
         if (found.withQuorum().isPresent()) {
             ClusterView view = found.withQuorum().get();
@@ -100,16 +88,16 @@ public final class Leaving {
             if (own.isPresent()) {
                 return leave(own.get(), view);
             }
-            if (!mayBeNeededBeside(view)) {
+            if (!data.mayBeNeededBeside(view)) {
                 return allowTermination("this node is not a member of the cluster");
             }
         }
         // Only a refused connection proves that no etcd runs on this node.
-        if (isNoMember(found) && !mayHoldData() && observation.ownEtcd() instanceof NotServing) {
+        if (isNoMember(found) && !data.mayHoldData() && observation.ownEtcd() instanceof NotServing) {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
-        if (mayHoldData() && !observation.continuity().settled() && mayStartData()) {
-            return OwnData.decide("this instance is terminating, but a quorum may need its data", observation, policy);
+        if (data.mustStartData()) {
+            return OwnData.decide(leaves() + ", but a quorum may need its data", observation, policy);
         }
         String why = found.isSeveral()
                 ? "the group has members of more than one cluster: " + found.ids()
@@ -118,58 +106,50 @@ public final class Leaving {
         return hold("a cluster with quorum", why);
     }
 
+    /** Members stay, because removing them one by one would leave a single copy of the data. */
+    private Decision shutDown(FoundClusters found) {
+        String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
+        LastSnapshot snapshot = observation.continuity().lastSnapshot();
+        Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN);
+        String stay = "; members and data stay as they are";
+        if (!snapshot.possible()) {
+            return allowTermination(why + stay + ". No snapshot is saved, because snapshot.location is not set");
+        }
+        if (attempt.filter(it -> it.failure().isEmpty()).isPresent()) {
+            return allowTermination(why + ", and its last snapshot is saved" + stay);
+        }
+        if (!data.needsLastSnapshot(found)) {
+            return allowTermination(why + ", and no snapshot of this node is needed" + stay);
+        }
+        if (!LastSnapshot.canBeSaved(observation) && data.mustStartData()) {
+            return OwnData.decide("its last snapshot is not saved yet", observation, policy);
+        }
+        String fix = LastSnapshot.canBeSaved(observation)
+                ? attempt.flatMap(Attempt::failure)
+                        .map(failure -> "correct this: " + failure)
+                        .orElse("wait until the snapshot is saved")
+                : "etcd on this node does not serve; start it, or copy its data directory to a safe place";
+        String giveUp =
+                ". To go on without a snapshot, run systemctl stop etcd-aws on this node; the terminate hook then expires";
+        return TerminateHook.waitAndExtend("a last snapshot", fix + giveUp, reason(why), observation);
+    }
+
+    private String leaves() {
+        return notice.kind() == Kind.WARM_POOL ? "this instance goes to the warm pool" : "this instance is terminating";
+    }
+
     private boolean isNoMember(FoundClusters found) {
         return found.kind() == FoundClusters.Kind.NOTHING
                 || found.withoutQuorum().stream()
                         .anyMatch(view -> Self.in(view, observation).isEmpty());
     }
 
-    private boolean mayHoldData() {
-        return switch (observation.dataDirectory().content()) {
-            case HOLDS_DATA -> !isCopy();
-            case WITHOUT_LOG -> true;
-            case UNKNOWN -> observation.peersFilePresent();
-            case EMPTY -> false;
-        };
-    }
-
-    /** This rule comes before those that keep data from starting. */
-    private boolean mayStartData() {
-        return OwnData.refuseDataWithoutLog(observation.dataDirectory()).isEmpty()
-                && OwnData.refuseCopiedData(observation).isEmpty()
-                && UnknownFormat.in(observation).isEmpty()
-                && observation
-                        .dataDirectory()
-                        .cluster()
-                        .filter(this::wasReplaced)
-                        .isEmpty();
-    }
-
-    private boolean isCopy() {
-        return observation.dataDirectory().copiedFrom(observation.self().id()).isPresent();
-    }
-
-    /** Whether this node has data of another cluster, which may be the one that is needed. */
-    private boolean mayBeNeededBeside(ClusterView view) {
-        PeerState here = observation.ownEtcd();
-        Optional<ClusterId> own = observation.dataDirectory().cluster().or(here::reportedCluster);
-        // A cluster that is still forming has no acknowledged writes.
-        if (own.isEmpty() || isCopy() || here instanceof PeerState.Forming) {
-            return false;
-        }
-        return !own.get().equals(view.id()) && !wasReplaced(own.get());
-    }
-
-    private boolean wasReplaced(ClusterId cluster) {
-        return observation.tag().stream().anyMatch(tag -> tag.replaces(cluster));
-    }
-
     private Decision leave(Member own, ClusterView view) {
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isEmpty()) {
-            String needed = "this instance is terminating, but its vote is needed until its replacement has one";
+            String needed = leaves() + ", but its vote is needed until its replacement has one";
             return isReplaced(own, view)
-                    ? removeOwnMember(own, view, "this instance is terminating")
+                    ? removeOwnMember(own, view, leaves())
                     : hold("its replacement to become a voter", needed);
         }
         // A terminating node would only transfer it back.
@@ -177,16 +157,16 @@ public final class Leaving {
                 voter -> observation.instanceOf(voter).stream().allMatch(Instance::expected);
         Optional<Member> next = chooseNextLeader(own, view, stays);
         if (next.isPresent()) {
-            String why = "this instance is terminating and its member is the leader, but it cannot leave: ";
+            String why = leaves() + " and its member is the leader, but it cannot leave: ";
             return new TransferLeadership(next.get(), view, reason(why + guard.get()));
         }
-        return hold("more healthy voters", "this instance is terminating, but its member cannot leave: " + guard.get());
+        return hold("more healthy voters", leaves() + ", but its member cannot leave: " + guard.get());
     }
 
     /** Whether the vote of this node is no longer needed. */
     private boolean isReplaced(Member own, ClusterView view) {
         Duration waited = Duration.between(observation.continuity().noticedAt(), observation.now());
-        return notice.kind() != Kind.TERMINATING
+        return notice.kind() == Kind.INTERRUPTED
                 || !mayBeHeld(waited)
                 || own.learner()
                 || !view.healthy(own)
@@ -212,7 +192,7 @@ public final class Leaving {
 
     /** Whether the group has enough healthy voters without this node. */
     private static boolean isSpare(Optional<Member> own, ClusterView view, Observation observation) {
-        int desired = observation.group().desiredCapacity();
+        int desired = observation.group().desiredInstances();
         long others = view.voters().stream()
                 .filter(voter -> own.filter(voter::equals).isEmpty())
                 .filter(view::isReachable)
@@ -245,34 +225,30 @@ public final class Leaving {
     }
 
     private Decision allowTermination(String why) {
-        return observation.waitsAt(Transition.TERMINATING)
-                        && !observation.continuity().lifecycleHandled()
+        if (notice.kind() == Kind.WARM_POOL) {
+            return WarmPool.enter(why, notice, observation);
+        }
+        return observation.hooks().isOpen(Transition.TERMINATING)
                 ? new CompleteLifecycle(Transition.TERMINATING, reason(why))
                 : Wait.forOthers("EC2 to terminate this instance", reason(why));
     }
 
     private Decision hold(String waitingFor, String why) {
-        return waitAndExtendHook(waitingFor, WAY_OUT, reason(why), observation, policy);
+        return TerminateHook.waitAndExtend(waitingFor, WAY_OUT, reason(why), observation);
     }
 
-    /** Waits, and delays the termination of this instance meanwhile if a hook allows that. */
-    static Decision waitAndExtendHook(
-            String waitingFor, String fix, Reason reason, Observation observation, Policy policy) {
-        return policy.periodic().isPresent()
-                        && observation.waitsAt(Transition.TERMINATING)
-                        && observation.group().desiredCapacity() > 0
-                ? new HoldLifecycle(Transition.TERMINATING, waitingFor, fix, reason)
-                : Wait.untilSafe(waitingFor, fix, reason);
-    }
-
-    /** Whether a hook may delay the termination. The group's answer may be older than the notice. */
+    /**
+     * Whether a hook may delay the termination. The group's answer may be older than the notice. A notice of the warm pool may also be
+     * the older one, when the instance has just left the pool.
+     */
     private boolean mayBeHeld(Duration waited) {
         boolean oldAnswer = observation
                 .lifecycle()
                 .filter(state -> state.standing() == LifecycleState.Standing.EXPECTED)
                 .isPresent();
         return observation.waitsAt(Transition.TERMINATING)
-                || (oldAnswer && waited.compareTo(policy.confirmAfter()) < 0);
+                || observation.hooks().isTerminateHookAhead()
+                || (oldAnswer && (notice.kind() == Kind.WARM_POOL || waited.compareTo(policy.confirmAfter()) < 0));
     }
 
     private static Rule ruleFor(Notice notice) {

@@ -18,13 +18,24 @@ public record LifecycleState(String apiName) {
         return apiName.startsWith("Warmed") ? Standing.WARM_POOL : Standing.EXPECTED;
     }
 
-    /** Whether a lifecycle hook delays this transition. */
+    /** Whether the hook for this transition may hold an instance in this state. In {@code Warmed:Pending:Wait}, either may. */
     public boolean waitsAt(Transition transition) {
-        // Also matches the states of the warm pool, such as Warmed:Pending:Wait.
         return switch (transition) {
             case LAUNCHING -> apiName.endsWith("Pending:Wait");
-            case TERMINATING -> apiName.endsWith("Terminating:Wait");
+            case TERMINATING ->
+                apiName.endsWith("Terminating:Wait")
+                        || apiName.equals("Warmed:Pending:Wait")
+                        || apiName.equals("ReplacingRootVolume:Wait");
         };
+    }
+
+    /** Whether the next state waits at the terminate hook, if the group has one. */
+    boolean precedesTerminateHook() {
+        return apiName.endsWith("Terminating") || apiName.equals("Warmed:Pending");
+    }
+
+    boolean replacesRootVolume() {
+        return apiName.contains("RootVolume");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.Continuity.TagRefusal;
 import io.etcdaws.membership.PeerState.Serving;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,6 +136,23 @@ public record Observation(
     /** Whether this instance waits at a lifecycle hook. */
     public boolean waitsAt(Transition transition) {
         return lifecycle().filter(state -> state.waitsAt(transition)).isPresent();
+    }
+
+    public Hooks hooks() {
+        return continuity.hooks();
+    }
+
+    /** For how long the group's answers have shown this instance in its present lifecycle state. */
+    Duration lifecycleSeenFor() {
+        return Duration.between(hooks().since(), groupScannedAt);
+    }
+
+    /** Why AWS has just refused the group's tag; empty if it is time to try. */
+    Optional<String> tagRefusal() {
+        return continuity
+                .tagRefusal()
+                .filter(refusal -> !hasPassed(TagRefusal.UNTIL_NEXT_TRY, refusal.at()))
+                .map(TagRefusal::why);
     }
 
     /** Whether there are other instances, and none of them can be asked. */

@@ -41,7 +41,7 @@ final class PeriodicRules {
     }
 
     Optional<Decision> tagGroup() {
-        if (observation.continuity().tagRefused()) {
+        if (observation.tagRefusal().isPresent()) {
             return Optional.empty();
         }
         Optional<ClusterTag> tag = observation.tag();
@@ -76,8 +76,8 @@ final class PeriodicRules {
     }
 
     Optional<Decision> completeLaunch() {
-        boolean held = observation.isExpected() && observation.waitsAt(Transition.LAUNCHING);
-        return held && own.voter() && !observation.continuity().lifecycleHandled()
+        boolean held = observation.isExpected() && observation.hooks().isOpen(Transition.LAUNCHING);
+        return held && own.voter()
                 ? Optional.of(new CompleteLifecycle(
                         Transition.LAUNCHING, reason(Rule.COMPLETE_LAUNCH, "etcd on this node is a healthy voter")))
                 : Optional.empty();
@@ -161,6 +161,10 @@ final class PeriodicRules {
                         .noneMatch(host -> host.isName() || instance.isAt(host)))
                 .flatMap(Instance::address)
                 .filter(address -> ClusterFinder.isMember(observation.peers().get(address), voter.id(), view.id()));
+    }
+
+    Optional<Decision> replaceRootVolume() {
+        return new RootVolume(own, view, observation, policy).decide();
     }
 
     /** Waits for the remaining steps until members and group match. */

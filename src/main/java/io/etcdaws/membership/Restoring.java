@@ -39,12 +39,13 @@ public final class Restoring {
         }
         String cluster = tag.get().cluster();
         if (observation.isSelf(restore.get().on())) {
-            return Optional.of(Leaving.waitAndExtendHook(
-                    "the restore on this node to finish",
-                    "run etcd-aws snapshot restore again on this node if it was interrupted",
-                    reason("a snapshot is being restored on this node as cluster " + cluster, observation),
-                    observation,
-                    policy));
+            String finished = "the restore on this node to finish";
+            String fix = "run etcd-aws snapshot restore again on this node if it was interrupted";
+            Reason here = reason("a snapshot is being restored on this node as cluster " + cluster, observation);
+            return Optional.of(
+                    policy.periodic().isPresent() && observation.group().desiredCapacity() > 0
+                            ? TerminateHook.waitAndExtend(finished, fix, here, observation)
+                            : Wait.untilSafe(finished, fix, here));
         }
         Reason reason = reason(
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
@@ -101,10 +102,10 @@ public final class Restoring {
             ClusterTag tag, PendingRestore restore, Observation observation, Reason reason) {
         InstanceId self = observation.self().id();
         if (!restore.fenced().contains(self)) {
-            return Optional.of(
-                    observation.continuity().tagRefused()
-                            ? new Refuse("allow autoscaling:CreateOrUpdateTags in the role of the instances", reason)
-                            : new WriteTag(tag.withFenced(self, observation.group()), reason));
+            return Optional.of(observation
+                    .tagRefusal()
+                    .<Decision>map(why -> new Refuse(Describe.toAllowTag(why), reason))
+                    .orElseGet(() -> new WriteTag(tag.withFenced(self, observation.group()), reason)));
         }
         if (observation.continuity().notice().filter(Notice::isCertain).isPresent()) {
             return Optional.empty(); // It has nothing left to do here.
@@ -352,7 +353,7 @@ public final class Restoring {
                 .map(Describe::instance)
                 .toList();
         Group group = observation.group();
-        Start.Kind allowed = group.expected().size() >= group.desiredCapacity()
+        Start.Kind allowed = group.expected().size() >= group.desiredInstances()
                 ? Start.Kind.ALLOWED
                 : Start.Kind.ALLOWED_IF_CONFIRMED;
         return new Start(open.isEmpty() ? allowed : Start.Kind.MUST_WAIT, open);

@@ -31,7 +31,7 @@ public final class RollingRestart {
         if (own.isEmpty()) {
             return new Wait("the data on this node belongs to no member of the cluster, or cannot be read");
         }
-        Optional<String> needed = view.whyAllAreNeeded(seen.group().desiredCapacity());
+        Optional<String> needed = view.whyAllAreNeeded(seen.group().desiredInstances());
         if (needed.isPresent()) {
             return new Wait(needed.get());
         }

@@ -5,6 +5,7 @@ import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.membership.Address;
 import io.etcdaws.membership.ClusterView;
+import io.etcdaws.membership.Continuity.TagRefusal;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Decision.ChangeMembership;
 import io.etcdaws.membership.Decision.CompleteLifecycle;
@@ -314,17 +315,26 @@ final class Enactor implements Visitor<Behavior<Command>> {
                 services.group().record(seen().self(), seen().group().name(), tag),
                 done -> {
                     log.info("{}", done);
+                    run.situation().tagRefusal = Optional.empty();
                     return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), done);
                 },
                 failure -> onNotTagged(AwsFailure.unwrap(failure)));
     }
 
     private Behavior<Command> onNotTagged(AwsFailure why) {
-        if (why.retryable()) {
+        if (why.retryable() && run.isPeriodic()) {
             return rounds.fail(RunResult.of(why));
         }
-        log.warn("cannot tag the group with its cluster; trying again only after a restart: {}", why.getMessage());
-        run.situation().tagRefused = true;
+        if (why.retryable()) {
+            run.narrator().logObstacle(why.getMessage() + "; trying again", run.now());
+            rounds.setActivity("waiting for AWS to accept the tag: " + why.getMessage());
+            return rounds.continueAfter(pacing.afterRefusal(), why.getMessage());
+        }
+        if (run.situation().tagRefusal.isEmpty()) {
+            String interval = Describe.duration(TagRefusal.UNTIL_NEXT_TRY);
+            log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
+        }
+        run.situation().tagRefusal = Optional.of(new TagRefusal(why.getMessage(), run.now()));
         return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), "the group could not be tagged");
     }
 

@@ -5,11 +5,10 @@ import io.etcdaws.aws.GroupActions;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.membership.Decision.HoldLifecycle;
 import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Leaving;
-import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.TerminateHook;
 import io.etcdaws.membership.Transition;
 import io.etcdaws.reconcile.Reconciler.Command;
 import io.etcdaws.reconcile.Reconciler.Then;
@@ -36,6 +35,8 @@ final class LifecycleHooks {
     /** An instance continues within seconds after its lifecycle action is completed. If not, it is completed again. */
     private static final Duration UNTIL_COMPLETED_AGAIN = Duration.ofMinutes(1);
 
+    private static final String HEARTBEAT = "heartbeat";
+
     private final Run run;
     private final Rounds rounds;
     private final Pacing pacing;
@@ -44,6 +45,7 @@ final class LifecycleHooks {
     private Instant extendedAt = Instant.MIN;
     private Instant completeAgainAt = Instant.MAX;
     private boolean noticesRead;
+    private boolean askedForHook;
 
     LifecycleHooks(Run run, Rounds rounds, Pacing pacing) {
         this.run = run;
@@ -78,22 +80,25 @@ final class LifecycleHooks {
         situation.noticedAt = run.now();
         situation.transferred = false;
         heard.ifPresent(notice -> log.warn("termination notice: {}", notice.detail()));
+        startHeartbeats(self);
+        rounds.skipPause();
+    }
+
+    private void startHeartbeats(Node self) {
         if (run.isPeriodic()) {
             Then heartbeat = new Then(() -> {
                 situation.group.ifPresent(group -> extendIfOverdue(self, group));
                 return Behaviors.same();
             });
-            run.mailbox().timers().startTimerWithFixedDelay("heartbeat", heartbeat, BETWEEN_HEARTBEATS);
+            run.mailbox().timers().startTimerWithFixedDelay(HEARTBEAT, heartbeat, BETWEEN_HEARTBEATS);
         }
-        rounds.skipPause();
     }
 
     /** Keeps the terminate hook from expiring while rounds fail, hang, or do something else. */
     private void extendIfOverdue(Node self, Group group) {
-        boolean completed =
-                situation.handled.isPresent() && situation.handled.get().waitsAt(Transition.TERMINATING);
-        boolean needed = situation.isTerminating() && !completed && Leaving.keepsInstance(group, rounds.decision());
-        if (needed && isUnextendedFor(OVERDUE)) {
+        var known = new TerminateHook.Known(
+                situation.notice, group, situation.hooks, situation.lastSnapshot, rounds.decision());
+        if (TerminateHook.isExtended(known) && isUnextendedFor(OVERDUE)) {
             actions.hold(self, group.name(), Transition.TERMINATING).whenComplete((done, failure) -> {
                 if (failure != null) {
                     String why = AwsFailure.unwrap(failure).getMessage();
@@ -127,36 +132,68 @@ final class LifecycleHooks {
                 actions.complete(seen.self(), seen.group().name(), transition),
                 done -> {
                     // Also if no hook of this program waits: other hooks are not ours to complete.
-                    situation.handled = seen.lifecycle();
-                    completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
+                    markHandled(transition);
                     log.info("{}", done);
                     return rounds.continueAfter(pacing.afterGroupAction(situation.settled), done);
                 },
-                failure -> onNotCompleted(transition, seen, AwsFailure.unwrap(failure)));
+                failure -> onNotCompleted(transition, AwsFailure.unwrap(failure)));
     }
 
-    private Behavior<Command> onNotCompleted(Transition transition, Observation seen, AwsFailure why) {
+    private Behavior<Command> onNotCompleted(Transition transition, AwsFailure why) {
         if (why.retryable() || transition == Transition.TERMINATING) {
             return rounds.fail(RunResult.of(why));
         }
         // The cluster must not wait for a permission that may never come.
         log.warn("cannot complete the launch hook; trying again in a minute: {}", why.getMessage());
-        situation.handled = seen.lifecycle();
-        completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
+        markHandled(transition);
         return rounds.continueAfter(pacing.regular(), "the launch hook could not be completed");
+    }
+
+    private void markHandled(Transition transition) {
+        situation.hooks = situation.hooks.withHandled(transition);
+        completeAgainAt = run.now().plus(UNTIL_COMPLETED_AGAIN);
     }
 
     void beginRound() {
         if (!run.now().isBefore(completeAgainAt)) {
             completeAgainAt = Instant.MAX;
-            situation.handled = Optional.empty();
+            situation.hooks = situation.hooks.withNoneHandled();
         }
     }
 
-    /** A new lifecycle state resets what was done for the old one. */
-    void observed(Optional<LifecycleState> state) {
-        if (!situation.handled.equals(state)) {
-            situation.handled = Optional.empty();
+    void observed(Observation seen) {
+        askedForHook &= situation.hooks.state().equals(seen.lifecycle());
+        situation.hooks = seen.hooks();
+        // No notice announces that the root volume is replaced.
+        if (seen.waitsAt(Transition.TERMINATING) && !run.mailbox().timers().isTimerActive(HEARTBEAT)) {
+            startHeartbeats(seen.self());
         }
+        if (run.isPeriodic() && seen.hooks().isTerminateHookAhead() && !askedForHook) {
+            askForTerminateHook(seen);
+        }
+    }
+
+    /** Without the hook, a member must leave while its connections are drained. Until AWS has answered, the configuration is believed. */
+    private void askForTerminateHook(Observation seen) {
+        askedForHook = true;
+        run.mailbox()
+                .await(
+                        actions.hasTerminateHook(seen.self(), seen.group().name()),
+                        present -> {
+                            if (!present && situation.hooks.state().equals(seen.lifecycle())) {
+                                log.warn(
+                                        "group {} has no terminate hook of etcd-aws, so this node cannot delay its termination",
+                                        seen.group().name());
+                                situation.hooks = situation.hooks.withoutTerminateHook();
+                                rounds.skipPause();
+                            }
+                            return Behaviors.same();
+                        },
+                        failure -> {
+                            AwsFailure why = AwsFailure.unwrap(failure);
+                            askedForHook = !why.retryable();
+                            log.warn("assuming that the group has its terminate hook: {}", why.getMessage());
+                            return Behaviors.same();
+                        });
     }
 }

@@ -206,10 +206,10 @@ final class ObservationDraft {
                 files.peersFileOf(self),
                 peers,
                 memory.sightings(),
-                continuity(situation));
+                continuity(situation, now));
     }
 
-    private Continuity continuity(Situation situation) {
+    private Continuity continuity(Situation situation, Instant now) {
         PeriodicMemory periodic = memory.periodic();
         Map<MemberId, Instant> idle = new HashMap<>();
         periodic.learners().forEach((learner, progress) -> idle.put(learner, progress.since()));
@@ -223,8 +223,9 @@ final class ObservationDraft {
                 idle,
                 periodic.overdue(),
                 periodic.untaggedSince(),
-                situation.tagRefused,
-                state.isPresent() && state.equals(situation.handled),
+                situation.tagRefusal,
+                situation.hooks.in(state, now),
+                situation.lastSnapshot.in(group()),
                 situation.transferred);
     }
 

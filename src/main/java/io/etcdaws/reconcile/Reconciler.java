@@ -62,6 +62,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
      * @param notices makes a watcher of this instance's termination notices
      * @param changer makes the actor that changes the membership for this node
      * @param changeCommand runs the operator's command after the file has changed, if there is one
+     * @param snapshots saves a last snapshot, if snapshots have a location
      * @param endpoints where the etcd at an address of the group is asked
      * @param blocking where files are read
      * @param jitter makes a pause a little longer or shorter
@@ -74,6 +75,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             GroupActions group,
             ActorRef<PeersFileWriter.Command> writer,
             Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand,
+            Optional<LastSnapshots.Saver> snapshots,
             LocalFiles files,
             Function<Address, Endpoint> endpoints,
             Executor blocking,
@@ -86,6 +88,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private final Situation situation;
     private final Rounds rounds;
     private final LifecycleHooks hooks;
+    private final LastSnapshots lastSnapshots;
     private final Enactor enactor;
     private final Instant deadline;
 
@@ -102,6 +105,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         Pacing pacing = new Pacing(run.settings(), services.jitter(), run.now());
         this.rounds = new Rounds(run, pacing, () -> self.isEmpty() ? readMetadata() : startRound(), result);
         this.hooks = new LifecycleHooks(run, rounds, pacing);
+        this.lastSnapshots = new LastSnapshots(run, rounds);
         this.enactor = new Enactor(run, rounds, pacing, hooks);
         this.deadline = run.now().plus(run.settings().timeout());
     }
@@ -289,7 +293,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         // Includes a notice that arrived during the observation, so that a terminating node does not join first.
         Observation seen = draft.finish(run.now(), files, situation);
-        hooks.observed(seen.lifecycle());
+        hooks.observed(seen);
+        lastSnapshots.observed(seen);
         Decision decided = Decider.decide(seen, run.policy());
         if (!recheck.allows(decided, seen)) {
             recheck = Recheck.NONE;

@@ -4,6 +4,7 @@ import io.etcdaws.membership.Condition;
 import io.etcdaws.membership.Conditions;
 import io.etcdaws.membership.Decision;
 import io.etcdaws.membership.Observation;
+import io.etcdaws.membership.Rule;
 import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.reconcile.Reconciler.Command;
 import java.time.Duration;
@@ -177,7 +178,12 @@ final class Rounds {
     }
 
     private Duration untilHeartbeatAtMost(Duration pause) {
-        return run.situation().isTerminating() ? Pacing.shorter(pause, LifecycleHooks.BETWEEN_HEARTBEATS) : pause;
+        // An instance may run in the warm pool for weeks.
+        boolean inPool = decision.filter(it -> it.reason().rule() == Rule.ENTER_WARM_POOL)
+                .isPresent();
+        return run.situation().isTerminating() && !inPool
+                ? Pacing.shorter(pause, LifecycleHooks.BETWEEN_HEARTBEATS)
+                : pause;
     }
 
     // The end of the run.

@@ -1,8 +1,10 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.membership.Continuity.TagRefusal;
 import io.etcdaws.membership.Group;
+import io.etcdaws.membership.Hooks;
 import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.LifecycleState;
+import io.etcdaws.membership.LastSnapshot;
 import io.etcdaws.membership.Notice;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,18 +20,17 @@ final class Situation {
     /** The local files at the start of the last round. */
     Optional<LocalFiles.Contents> files = Optional.empty();
 
-    /** The lifecycle state whose action is completed, or is not ours. */
-    Optional<LifecycleState> handled = Optional.empty();
-
     // The rules see the rest as part of Continuity, which explains it.
     Optional<Notice> notice = Optional.empty();
     Instant noticedAt = Instant.MAX;
     boolean settled;
-    boolean tagRefused;
+    Optional<TagRefusal> tagRefusal = Optional.empty();
+    Hooks hooks = Hooks.UNKNOWN;
+    LastSnapshot lastSnapshot = LastSnapshot.IMPOSSIBLE;
     boolean transferred;
 
     boolean isTerminating() {
-        return notice.isPresent() && notice.get().kind() != Notice.Kind.AT_RISK;
+        return notice.filter(Notice::isCertain).isPresent();
     }
 
     /** Whether EC2 interrupts this spot instance. Then it only leaves the cluster, for which it does not need AWS. */

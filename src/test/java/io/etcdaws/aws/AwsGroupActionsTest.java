@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.membership.Transition;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,48 @@ class AwsGroupActionsTest extends AwsApiFixture {
     void failsOnOtherRefusals(int status, String code, String message, boolean retryable) {
         answer(COMPLETE, autoScalingError(status, code, message));
         assertEquals(retryable, assertFails(act(COMPLETE), Kind.OTHER, message).retryable());
+    }
+
+    /** The errors of the call in the API's model, and the common errors of the API. */
+    @ParameterizedTest
+    @CsvSource({
+        "400, ResourceInUse, true, ResourceInUse",
+        "400, AlreadyExists, true, AlreadyExists",
+        "500, ResourceContention, true, ResourceContention",
+        "400, LimitExceeded, false, remove one",
+        "400, Throttling, true, was throttled",
+        "400, RequestExpired, true, clock",
+        "403, ExpiredToken, true, credentials",
+        "408, RequestTimeout, true, RequestTimeout",
+        "503, ServiceUnavailable, true, ServiceUnavailable",
+        "400, ValidationError, false, ValidationError",
+    })
+    void repeatsTheTagOnlyAfterAPassingError(int status, String code, boolean retryable, String said) {
+        answer("CreateOrUpdateTags", autoScalingError(status, code, "it says no"));
+        assertEquals(
+                retryable,
+                assertFails(act("CreateOrUpdateTags"), AwsFailure.class, said).retryable());
+    }
+
+    @Test
+    void aCommandRepeatsItsCallAfterAPassingError() {
+        Iterator<ScriptedServer.Answer> answers = List.of(
+                        autoScalingError(400, "ResourceInUse", "in use"), autoScalingResult("CreateOrUpdateTags", ""))
+                .iterator();
+        answer("CreateOrUpdateTags", query -> answers.next());
+        assertTrue(BlockingCall.await(settings.build(), () -> act("CreateOrUpdateTags"))
+                .startsWith("tagged"));
+        assertEquals(2, calls("CreateOrUpdateTags").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"etcd-terminate, true", "of-somebody-else, false"})
+    void looksForItsOwnTerminateHook(String existing, boolean found) {
+        String action = "DescribeLifecycleHooks";
+        answer(action, autoScalingResult(action, element("LifecycleHooks/member/LifecycleHookName", existing)));
+        assertEquals(false, get(source().actions().hasTerminateHook(NODE, "etcd")), "none is configured");
+        settings.set("terminateHook", Optional.of("etcd-terminate"));
+        assertEquals(found, get(source().actions().hasTerminateHook(NODE, "etcd")));
     }
 
     @ParameterizedTest

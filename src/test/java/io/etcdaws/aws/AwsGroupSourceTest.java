@@ -39,6 +39,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     private static final String SELF = "DescribeAutoScalingInstances";
     private static final String GROUPS = "DescribeAutoScalingGroups";
     private static final String EC2 = "DescribeInstances";
+    private static final String TYPES = "DescribeInstanceTypes";
     private static final String PEERS = tag("role", "peers");
     private static final String TAG = tag("etcd-aws:cluster-id", "cafe");
 
@@ -54,6 +55,37 @@ class AwsGroupSourceTest extends AwsApiFixture {
         groupsAre(group("etcd", 3, PEERS + TAG, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"), notFound(3, "Pending", "c"));
         assertEquals(new Group("etcd", 3, all, Optional.of(ClusterTag.parse("cafe"))), get(scan()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"units, 6, 2", "vcpu, 12, 4", "memory-mib, 24576, 8192", "vcpu, 12, ''", "memory-mib, 24576, ''"})
+    void countsTheDesiredCapacityInInstances(String unit, int desired, String weight) {
+        String size = element("vCpuInfo/defaultVCpus", "4") + element("memoryInfo/sizeInMiB", "8192");
+        String types = element("instanceTypeSet/item", element("instanceType", "c5.xlarge"), size);
+        answer(TYPES, xml(200, element(TYPES + "Response", element("requestId", "r-1"), types)));
+        groupsAre(weighted(unit, desired, weight));
+        AwsGroupSource source = source();
+
+        Group group = get(source.scan(NODE));
+
+        assertEquals(List.of(desired, 3), List.of(group.desiredCapacity(), group.desiredInstances()));
+        assertEquals(Optional.of(group), get(source.rescan(NODE, group)));
+        assertEquals(weight.isEmpty() ? 1 : 0, calls(TYPES).size());
+    }
+
+    @Test
+    void readsTheGroupAlsoIfItMayNotAskForInstanceTypes() {
+        answer(TYPES, xml(403, element("Response/Errors/Error/Code", "UnauthorizedOperation")));
+        groupsAre(weighted("vcpu", 12, ""));
+        assertEquals(12, get(scan()).desiredInstances());
+    }
+
+    private static String weighted(String unit, int desired, String weight) {
+        String details =
+                element("InstanceType", "c5.xlarge") + (weight.isEmpty() ? "" : element("WeightedCapacity", weight));
+        String instances = element("member", placement(1, "InService"), details)
+                + element("member", placement(2, "InService"), details);
+        return group("etcd", desired, "", instances).replace("<Tags>", element("DesiredCapacityType", unit) + "<Tags>");
     }
 
     @Test

@@ -199,7 +199,7 @@ class ImdsClientTest extends HttpFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"InService", "Standby", "Detached", "Warmed:Running", "Terminating:Wait"})
+    @ValueSource(strings = {"InService", "Standby", "Detached", "SomethingNew", "Terminating:Wait"})
     void ignoresOtherTargetStates(String state) {
         serve(TARGET_STATE, text(state));
         assertEquals(Optional.empty(), notice());
@@ -208,8 +208,13 @@ class ImdsClientTest extends HttpFixture {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # target state    | spot action   | notice      | text
-            Terminated        | terminate     | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Terminated)
-            Warmed:Terminated | terminate     | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Warmed:Terminated)
+            Terminated        | terminate     | INTERRUPTED | EC2 will terminate this spot instance at 2026-10-27T08:24:00Z
+            Terminated        | stop          | INTERRUPTED | EC2 will stop this spot instance at 2026-10-27T08:24:00Z
+            Warmed:Stopped    | ''            | WARM_POOL   | the auto scaling group puts this instance into its warm pool (target lifecycle state Warmed:Stopped)
+            Warmed:Running    | ''            | WARM_POOL   | the auto scaling group puts this instance into its warm pool (target lifecycle state Warmed:Running)
+            Warmed:Hibernated | ''            | WARM_POOL   | the auto scaling group puts this instance into its warm pool (target lifecycle state Warmed:Hibernated)
+            Terminated        | ''            | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Terminated)
+            Warmed:Terminated | ''            | TERMINATING | the auto scaling group is terminating this instance (target lifecycle state Warmed:Terminated)
             InService         | terminate     | INTERRUPTED | EC2 will terminate this spot instance at 2026-10-27T08:24:00Z
             InService         | stop          | AT_RISK     | EC2 will stop this spot instance at 2026-10-27T08:24:00Z
             InService         | hibernate     | AT_RISK     | EC2 will hibernate this spot instance at 2026-10-27T08:24:00Z
@@ -233,6 +238,16 @@ class ImdsClientTest extends HttpFixture {
         assertNoticeFails(path, "<html>login</html>");
         serve(path, text(""));
         assertNoticeFails(path);
+    }
+
+    @Test
+    void anItemThatFailsDoesNotHideACertainNotice() {
+        serve(TARGET_STATE, text(503, ""));
+        serve(SPOT_ACTION, text("{\"action\": \"terminate\"}"));
+        assertEquals(Kind.INTERRUPTED, notice().orElseThrow().kind());
+        serve(TARGET_STATE, text("Terminated"));
+        serve(SPOT_ACTION, text(503, ""));
+        assertEquals(Kind.TERMINATING, notice().orElseThrow().kind());
     }
 
     @Test

@@ -166,14 +166,14 @@ class ConditionsTest {
 
     @Test
     void aRefusedTagIsReported() {
-        Scene scene = scene(A, B, C).set("tag-refused", "true");
-        has(Kind.TAG_REFUSED, "group etcd", "autoscaling:CreateOrUpdateTags", scene);
+        Scene scene = scene(A, B, C).set("tag-refused", "5s");
+        has(Kind.TAG_REFUSED, "autoscaling:CreateOrUpdateTags was denied", "set the group's tag", scene);
     }
 
     @Test
     void aProxyReportsClustersOnly() {
         Scene scene = scene("a leader", "b leader cluster c2")
-                .set("tag-refused", "true")
+                .set("tag-refused", "5s")
                 .tag("c3")
                 .set("role", "proxy");
         assertEquals(
@@ -190,7 +190,7 @@ class ConditionsTest {
                 .sighting("b", "- not-found outside 1h 9")
                 .sighting("c", "- not-found outside 1h 9")
                 .tag("c9")
-                .set("tag-refused", "true");
+                .set("tag-refused", "5s");
         List<Condition> found = conditions(scene);
         assertEquals(
                 "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES TAG_DIFFERS TAG_REFUSED",

@@ -54,6 +54,7 @@ final class Invariants {
             Rule.PROMOTE_LEARNER,
             Rule.REMOVE_STUCK_LEARNER,
             Rule.CORRECT_PEER_URL,
+            Rule.REPLACE_ROOT_VOLUME,
             Rule.WAIT_FOR_OTHERS,
             Rule.NO_CHANGE_NEEDED);
 
@@ -89,7 +90,6 @@ final class Invariants {
         all.checkLearners();
         all.checkTurns();
         all.checkLeaving();
-        all.checkHooks();
         all.checkTag();
         all.checkData();
         all.checkPeersFile();
@@ -98,6 +98,7 @@ final class Invariants {
         all.checkWaits();
         all.checkDeterminism();
         all.broken.addAll(DiskInvariants.brokenBy(decision, world));
+        all.broken.addAll(HookInvariants.brokenBy(decision, world));
         return all.broken;
     }
 
@@ -231,7 +232,9 @@ final class Invariants {
     private void checkLeaving() {
         if (leaves()) {
             require("only a node with a notice leaves", periodic && notice.isPresent());
-            boolean changesNothing = decision instanceof CompleteLifecycle || decision instanceof Wait;
+            boolean changesNothing = decision instanceof CompleteLifecycle
+                    || decision instanceof HoldLifecycle
+                    || decision instanceof Wait;
             require("a group that is scaled to zero keeps its members", !isScaledToZero() || changesNothing);
         }
         if (isTerminating() && !startsOwnData()) {
@@ -239,7 +242,9 @@ final class Invariants {
                     Decisions.content(decision).isPresent() || made(Add.class).isPresent();
             boolean restores =
                     seen.group().clusterTag().flatMap(ClusterTag::restore).isPresent() && OF_DISKS.contains(rule);
-            require("a terminating node only leaves", (rule == Rule.LEAVE_CLUSTER || restores) && !joins);
+            require(
+                    "a terminating node only leaves",
+                    (rule == Rule.LEAVE_CLUSTER || rule == Rule.ENTER_WARM_POOL || restores) && !joins);
         }
         if (decision instanceof TransferLeadership transfer) {
             Member next = transfer.to();
@@ -250,34 +255,11 @@ final class Invariants {
         }
     }
 
-    private void checkHooks() {
-        String lifecycle = world.ownLifecycle();
-        boolean atTerminateHook = lifecycle.equals("Terminating:Wait") && notice.isPresent();
-        if (decision instanceof HoldLifecycle) {
-            require("only a terminate hook is extended", atTerminateHook);
-        } else if (decision instanceof CompleteLifecycle complete && complete.transition() == Transition.LAUNCHING) {
-            boolean healthyVoter =
-                    own.filter(Member::voter).filter(world::isHealthy).isPresent();
-            boolean ready = lifecycle.equals("Pending:Wait") && healthyVoter;
-            boolean warm = lifecycle.equals("Warmed:Pending:Wait") && !hasData;
-            require("only a healthy voter or a new warm instance completes its launch", ready || warm);
-        } else if (decision instanceof CompleteLifecycle) {
-            boolean mustLeaveFirst =
-                    own.filter(this::hasNoOtherIds).isPresent() && !world.withQuorum.isEmpty() && !isScaledToZero();
-            require("a member leaves before it completes its termination", atTerminateHook && !mustLeaveFirst);
-        }
-    }
-
-    /** The data says who this node is, unless its member serves on another instance. */
-    private boolean hasNoOtherIds(Member member) {
-        return seen.dataDirectory().identity().stream()
-                .allMatch(ids -> ids.member().equals(member.id())
-                        && world.withQuorum.contains(ids.cluster())
-                        && world.answersElsewhere(ids).findAny().isEmpty());
-    }
-
     private void checkTag() {
-        if (AFTER_TAGGING.contains(rule) && !isTagged() && !seen.continuity().tagRefused() && isExpected()) {
+        if (AFTER_TAGGING.contains(rule)
+                && !isTagged()
+                && seen.continuity().tagRefusal().isEmpty()
+                && isExpected()) {
             boolean firstLeader =
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
             require("the leader's node tags the group first", !firstLeader);
@@ -353,7 +335,10 @@ final class Invariants {
             require("nodes that see the same group form the same list", group.equals(inFile(entry -> entry)));
         }
         if (world.withQuorum.size() > 1 && !startsOwnData() && !OF_DISKS.contains(rule)) {
-            boolean stays = isScaledToZero() || decision instanceof HoldLifecycle || waits(decision, Until.SAFE);
+            boolean stays = isScaledToZero()
+                    || decision instanceof HoldLifecycle
+                    || waits(decision, Until.SAFE)
+                    || (rule == Rule.ENTER_WARM_POOL && !hasData);
             require("two clusters with quorum need an operator", isTerminating() ? stays : decision instanceof Refuse);
         }
     }

@@ -56,8 +56,14 @@ class LeavingTest {
     void keepsTheInstanceUntilARoundLetsItEnd(String etcd, String lifecycle, int desired, boolean keeps) {
         Scene scene = scene(Kind.TERMINATING, "a " + etcd + ", " + lifecycle, "b leader", "c voter")
                 .desired(desired);
+        assertEquals(keeps, isExtended(scene));
+    }
+
+    static boolean isExtended(Scene scene) {
         Observation seen = scene.observation();
-        assertEquals(keeps, Leaving.keepsInstance(seen.group(), Optional.of(scene.decide())));
+        Continuity known = seen.continuity();
+        return TerminateHook.isExtended(new TerminateHook.Known(
+                known.notice(), seen.group(), known.hooks(), known.lastSnapshot(), Optional.of(scene.decide())));
     }
 
     @Test
@@ -65,7 +71,7 @@ class LeavingTest {
         Scene scene = scene(Kind.TERMINATING, "a not-serving, Terminating:Wait", "b not-serving")
                 .data("unknown")
                 .tag("restoring c2 on i-0000000b replaces c1");
-        assertFalse(Leaving.keepsInstance(scene.observation().group(), Optional.of(scene.decide())));
+        assertFalse(isExtended(scene));
     }
 
     @Test

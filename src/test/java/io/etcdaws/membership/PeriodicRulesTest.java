@@ -94,7 +94,7 @@ class PeriodicRulesTest {
             # The tagged cluster may hold the real data.
             a | tag         | c2
             # AWS's refusal is reported once, and everything else still works.
-            a | tag-refused | true
+            a | tag-refused | 5s
             # Only one node needs to write the tag, so the others wait for the leader's node.
             b | untagged-for | 9s
             """)

@@ -13,6 +13,7 @@ import io.etcdaws.membership.Policy.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +58,12 @@ final class Scene {
     private final Map<MemberId, Instant> learnersIdleSince = new HashMap<>();
     private Optional<String> overdue = Optional.empty();
     private Optional<Instant> untaggedSince = Optional.empty();
-    private boolean tagRefused = false;
+    private Optional<Continuity.TagRefusal> tagRefusal = Optional.empty();
     private Optional<ClusterId> clusterSeen = Optional.empty();
-    private boolean lifecycleHandled = false;
+    private final Set<Transition> handled = EnumSet.noneOf(Transition.class);
+    private Instant lifecycleSince = NOW.minusSeconds(60);
+    private boolean terminateHookMissing = false;
+    private LastSnapshot lastSnapshot = LastSnapshot.IMPOSSIBLE;
     private boolean transferred = false;
 
     private Scene(Node self) {
@@ -93,14 +97,19 @@ final class Scene {
             case "notice" -> notice(Lines.choice(Notice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);
-            case "lifecycle-handled" -> lifecycleHandled = Boolean.parseBoolean(value);
+            case "hook-handled" -> handled.add(Lines.choice(Transition.class, value));
+            case "lifecycle-for" -> lifecycleSince = Lines.ago(value);
+            case "terminate-hook-missing" -> terminateHookMissing = Boolean.parseBoolean(value);
+            case "last-snapshot" -> lastSnapshot(value);
             case "desired" -> desired(Integer.parseInt(value));
             case "stable-for" -> stableFor = Lines.duration(value);
             case "scans" -> scans = Integer.parseInt(value);
             case "last-scan" -> scannedAt = Lines.ago(value);
             case "tag" -> tag(value);
             case "untagged-for" -> untaggedSince = Optional.of(Lines.ago(value));
-            case "tag-refused" -> tagRefused = Boolean.parseBoolean(value);
+            case "tag-refused" ->
+                tagRefusal = Optional.of(
+                        new Continuity.TagRefusal("autoscaling:CreateOrUpdateTags was denied", Lines.ago(value)));
             case "lost" -> lost.put(Lines.instanceId(name), Lines.sighting(value));
             case "cluster" ->
                 cluster = value.equals("bootstrapped") ? Optional.empty() : Optional.of(ClusterId.parseHex(value));
@@ -115,6 +124,17 @@ final class Scene {
             default -> throw new IllegalArgumentException("no such key");
         }
         return this;
+    }
+
+    /** {@code none}, or a cause, its age and optionally a failure, such as {@code shutdown 5s denied}. */
+    private void lastSnapshot(String line) {
+        String[] words = line.split(" ", 3);
+        lastSnapshot = line.equals("none")
+                ? LastSnapshot.NONE_YET
+                : LastSnapshot.NONE_YET.with(new LastSnapshot.Attempt(
+                        Lines.choice(LastSnapshot.Cause.class, words[0]),
+                        Lines.ago(words[1]),
+                        Stream.of(words).skip(2).findFirst()));
     }
 
     private void mode(String mode) {
@@ -291,10 +311,11 @@ final class Scene {
                 peersFile,
                 states,
                 all,
-                continuity());
+                continuity(group));
     }
 
-    private Continuity continuity() {
+    private Continuity continuity(Group group) {
+        Optional<LifecycleState> state = group.find(self.id()).flatMap(Instance::lifecycle);
         return new Continuity(
                 settled,
                 clusterSeen,
@@ -304,8 +325,9 @@ final class Scene {
                 learnersIdleSince,
                 overdue.map(line -> Lines.overdue(line, namedList("members"))),
                 untaggedSince,
-                tagRefused,
-                lifecycleHandled,
+                tagRefusal,
+                new Hooks(state, lifecycleSince, handled, terminateHookMissing),
+                lastSnapshot,
                 transferred);
     }
 

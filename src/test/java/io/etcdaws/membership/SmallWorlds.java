@@ -79,7 +79,10 @@ final class SmallWorlds {
         OUTSIDE,
         LAUNCHING,
         /** On its way to the warm pool. */
-        WARMING
+        WARMING,
+        /** Not yet at the terminate hook. */
+        DRAINING,
+        NEW_ROOT_VOLUME
     }
 
     /** How the operator set the node up, and which etcd runs. */
@@ -151,7 +154,11 @@ final class SmallWorlds {
         AT_RISK,
         /** After it has transferred its leadership. */
         STILL_AT_RISK,
-        GROUP_LOSS
+        GROUP_LOSS,
+        /** With a notice of the warm pool. */
+        RETURNING,
+        /** Scaled to zero, and its last snapshot is not saved yet. */
+        UNSAVED
     }
 
     record Peer(Probe probe, Listed listed, Ec2 ec2, Place place) {}
@@ -233,6 +240,10 @@ final class SmallWorlds {
                 MISTAGGED           | IN_SERVICE                                   | AUTO FORCE   | BOTH
                 TERMINATING         | IN_SERVICE LEAVING OUTSIDE                   | AUTO         | BOTH
                 SCALED_TO_ZERO      | LEAVING                                      | AUTO         | BOTH
+                UNSAVED             | LEAVING                                      | AUTO         | BOTH
+                TERMINATING         | DRAINING                                     | AUTO         | BOTH
+                RETURNING           | WARMING                                      | AUTO         | BOTH
+                SETTLED             | NEW_ROOT_VOLUME                              | AUTO         | BOTH
                 AT_RISK..GROUP_LOSS | IN_SERVICE                                   | AUTO         | BOTH
                 """);
         List<Own> ofMore = own("""

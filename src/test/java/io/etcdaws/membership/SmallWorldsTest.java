@@ -34,7 +34,7 @@ class SmallWorldsTest {
             continue-as-member: write new
             correct-peer-url: change membership, wait for other node
             defragment: defragment, transfer leadership, wait
-            enter-warm-pool: complete launching
+            enter-warm-pool: complete launching, complete terminating
             follow-members: wait for others, write proxy
             form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
             identify-node: wait for others
@@ -49,6 +49,7 @@ class SmallWorldsTest {
             remove-dead-member: change membership, wait for other node, wait for others, wait for time
             remove-stuck-learner: change membership, wait for other node, wait for others
             replace-lost-disk: change membership, wait until safe
+            replace-root-volume: complete terminating, hold terminating
             restore-snapshot: hold terminating, set aside, stop etcd, wait for others, wait until safe, write tag
             set-aside-old-data: set aside, stop etcd, wait for others, wait until safe
             several-clusters: refuse, wait until safe

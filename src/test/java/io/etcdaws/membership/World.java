@@ -310,8 +310,9 @@ final class World {
                 known.learnersIdleSince(),
                 due,
                 known.untaggedSince(),
-                known.tagRefused(),
-                known.lifecycleHandled(),
+                known.tagRefusal(),
+                known.hooks(),
+                known.lastSnapshot(),
                 known.transferred());
     }
 }

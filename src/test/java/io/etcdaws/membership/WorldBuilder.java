@@ -64,7 +64,7 @@ final class WorldBuilder {
         ClusterId cluster = own.peer().listed() == Listed.NEVER_STARTED ? bootstrapId(members) : Samples.CLUSTER;
         nodes.forEach((number, peer) -> probes.put(address(number), state(number, peer.probe(), cluster)));
         int desired = switch (own.mode()) {
-            case SCALED_TO_ZERO -> 0;
+            case SCALED_TO_ZERO, UNSAVED -> 0;
             case AT_RISK, STILL_AT_RISK -> Math.max(1, nodes.size() - 1);
             default -> nodes.size();
         };
@@ -144,11 +144,16 @@ final class WorldBuilder {
 
     private Continuity continuity() {
         Optional<Notice> notice = switch (own.mode()) {
-            case TERMINATING, SCALED_TO_ZERO -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
+            case TERMINATING, SCALED_TO_ZERO, UNSAVED -> Optional.of(new Notice(Notice.Kind.TERMINATING, "Terminated"));
+            case RETURNING -> Optional.of(new Notice(Notice.Kind.WARM_POOL, "Warmed:Stopped"));
             case INTERRUPTED -> Optional.of(new Notice(Notice.Kind.INTERRUPTED, "terminate"));
             case AT_RISK, STILL_AT_RISK -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance"));
             default -> Optional.empty();
         };
+        Optional<LifecycleState> lifecycle = instances.stream()
+                .filter(instance -> instance.id().equals(id(SELF)))
+                .findFirst()
+                .flatMap(Instance::lifecycle);
         Sighting unconfirmed = Sighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
         return new Continuity(
                 own.mode() != Mode.STARTING && own.mode() != Mode.INTERRUPTED,
@@ -162,8 +167,9 @@ final class WorldBuilder {
                 Optional.empty(),
                 // Long enough for the first in rank to take over, and not for the second.
                 own.tag().isPresent() ? Optional.empty() : Optional.of(NOW.minusSeconds(15)),
-                false,
-                false,
+                Optional.empty(),
+                Hooks.UNKNOWN.in(lifecycle, NOW.minusSeconds(60)),
+                own.mode() == Mode.UNSAVED ? LastSnapshot.NONE_YET : LastSnapshot.IMPOSSIBLE,
                 own.mode() == Mode.STILL_AT_RISK);
     }
 
@@ -245,6 +251,8 @@ final class WorldBuilder {
         String lifecycle = switch (place) {
             case LAUNCHING -> "Pending:Wait";
             case LEAVING -> "Terminating:Wait";
+            case DRAINING -> "Terminating";
+            case NEW_ROOT_VOLUME -> "ReplacingRootVolume:Wait";
             case WARM -> "Warmed:Running";
             case WARMING -> "Warmed:Pending:Wait";
             case IN_SERVICE, NO_ADDRESS, TERMINATED, OUTSIDE -> "InService";

@@ -41,4 +41,9 @@ final class FakeGroupActions implements GroupActions {
     public CompletionStage<String> hold(Node node, String group, Transition transition) {
         return calls.ask("hold " + transition);
     }
+
+    @Override
+    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+        return calls.ask("has terminate hook").thenApply(Boolean::parseBoolean);
+    }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Calls;
 import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.aws.AwsFailures;
@@ -32,11 +33,13 @@ import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.MembershipChange.Remove;
 import io.etcdaws.membership.Notice;
+import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState.NotServing;
 import io.etcdaws.membership.Rule;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -475,7 +478,7 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
-    void recordsTheTagAndSaysOnceThatItMayNot() {
+    void triesARefusedTagAgainAndReportsWhyUntilThen() {
         start(Mode.PERIODIC, THREE);
         fileIsUnchanged();
         scannedLater(THREE);
@@ -485,6 +488,54 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
         fileIsUnchanged();
         assertTrue(last().converged());
         groupActions.expectNone();
+        assertTrue(last().conditions().toString().contains("not allowed"), last().conditions()::toString);
+
+        scannedLater(THREE);
+        scanned(THREE); // A status is not enough for an action.
+        groupActions.asked("record c1").complete("tagged");
+        scannedLater(THREE_TAGGED);
+        fileIsUnchanged();
+        assertFalse(last().conditions().toString().contains("not allowed"), last().conditions()::toString);
+    }
+
+    @Test
+    void leavesWhileItsConnectionsAreDrainedOnlyIfTheGroupHasNoTerminateHook() {
+        converged();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        Group draining = tagged(3, withSelf("Terminating").instances().toArray(Instance[]::new));
+        scanned(draining);
+        changer.expectNoMessage(Duration.ZERO);
+
+        groupActions.asked("has terminate hook").complete("false");
+        pass(Duration.ZERO);
+        scanned(draining);
+
+        assertEquals(new Remove(A), expectChange().change());
+    }
+
+    @Test
+    void completesTheHookOfAShutdownOnlyAfterItsLastSnapshotIsSaved() {
+        Calls<Observation, String> saves = new Calls<>();
+        snapshots = Optional.of(saves::ask);
+        converged();
+        noticed(Notice.Kind.TERMINATING);
+        pass(Duration.ZERO);
+        Group shutDown = tagged(0, withSelf("Terminating:Wait").instances().toArray(Instance[]::new));
+        scanned(shutDown);
+        expectHeartbeat();
+        saves.next().answer().completeExceptionally(new IOException("the bucket is gone"));
+
+        pass(LifecycleHooks.BETWEEN_HEARTBEATS);
+        scanned(shutDown);
+        expectHeartbeat();
+        assertTrue(last().decision().orElseThrow().fix().contains("the bucket is gone"));
+        saves.next().answer().complete("saved");
+
+        pass(Duration.ZERO);
+        scanned(shutDown);
+        groupActions.asked("complete TERMINATING").complete("completed");
+        saves.expectNone();
     }
 
     @Test

@@ -86,6 +86,7 @@ abstract class ReconcilerFixture {
     Executor disk = Runnable::run;
     boolean breakingChanger;
     boolean withChangeCommand;
+    Optional<LastSnapshots.Saver> snapshots = Optional.empty();
 
     ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
@@ -141,6 +142,7 @@ abstract class ReconcilerFixture {
                 groupActions,
                 writer.ref(),
                 withChangeCommand ? Optional.of(changeCommand.ref()) : Optional.empty(),
+                snapshots,
                 files,
                 address -> endpoints.apply(address),
                 disk,

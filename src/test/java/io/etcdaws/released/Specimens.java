@@ -38,6 +38,7 @@ public final class Specimens {
             entry(String.class, List.of(TEXT)),
             entry(boolean.class, List.of(false, true)),
             entry(int.class, List.of(1)),
+            entry(Integer.class, List.of(1)),
             entry(long.class, List.of(1L)),
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),

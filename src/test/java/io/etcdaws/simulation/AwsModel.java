@@ -8,16 +8,16 @@ import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.LifecycleState;
-import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -29,12 +29,9 @@ import java.util.stream.Stream;
  */
 final class AwsModel {
     static final long REMEMBERED = 30_000;
-    static final long HOOK_TIMEOUT = 60_000;
-
-    /** Heartbeats hold an instance for no longer than 100 timeouts. */
-    private static final int MOST_TIMEOUTS = 100;
-
     private static final long POLL_INTERVAL = 4_000;
+    private static final long DRAINING = 30_000;
+    private static final int WEIGHT = 4;
 
     private record Moment(long at, Group group) {}
 
@@ -42,7 +39,10 @@ final class AwsModel {
     private final Map<InstanceId, SimulatedInstance> machines = new LinkedHashMap<>();
     private final Deque<Address> freed = new ArrayDeque<>();
     private final Deque<Moment> history = new ArrayDeque<>();
+    private final WarmPoolModel warmPool;
     private int launched;
+
+    /** The desired capacity, in instances. */
     int desired;
 
     /** A suspended group neither launches nor terminates instances. */
@@ -52,12 +52,16 @@ final class AwsModel {
 
     AwsModel(Simulation world) {
         this.world = world;
+        this.warmPool = new WarmPoolModel(world);
     }
 
     /** Sets the desired capacity and starts maintaining it. */
     void begin(int wanted) {
         setDesired(wanted);
         maintainCapacity();
+        if (world.plan.has(Option.WARM_POOL)) {
+            warmPool.receiveNew(launch());
+        }
     }
 
     // Queries.
@@ -188,12 +192,39 @@ final class AwsModel {
         if (!machine.inGroup || machine.isLeaving()) {
             return;
         }
-        if (world.plan.has(Option.HOOKS) && machine.runs()) {
-            machine.notice = Optional.of(new Notice(Notice.Kind.TERMINATING, "target lifecycle state is Terminated"));
-            enterHook(machine, "Terminating:Wait");
+        machine.target = "Terminated";
+        move(machine, "Terminating");
+        drain(
+                machine,
+                () -> world.hooks.pass(machine, Transition.TERMINATING, "Terminating:Wait", () -> proceed(machine)));
+    }
+
+    /** A load balancer drains the connections of a running instance before any hook. */
+    void drain(SimulatedInstance machine, Runnable next) {
+        if (world.plan.has(Option.DRAINING) && machine.runs()) {
+            world.time.after(DRAINING, next);
         } else {
-            proceed(machine);
+            next.run();
         }
+    }
+
+    /** Replaces the root volume after the terminate hook. The instance reboots, and waits at the launch hook. */
+    void replaceRootVolume(SimulatedInstance machine, Runnable reboot) {
+        if (!machine.lifecycle.equals("InService") || !world.plan.has(Option.HOOKS)) {
+            return;
+        }
+        String proceeds = "ReplacingRootVolume:Proceed";
+        world.hooks.pass(machine, Transition.TERMINATING, "ReplacingRootVolume:Wait", () -> {
+            move(machine, proceeds);
+            world.time.after(5_000, () -> {
+                if (machine.runs() && machine.lifecycle.equals(proceeds)) {
+                    reboot.run();
+                    putInService(machine);
+                } else if (machine.lifecycle.equals(proceeds)) {
+                    proceed(machine);
+                }
+            });
+        });
     }
 
     private void proceed(SimulatedInstance machine) {
@@ -205,57 +236,7 @@ final class AwsModel {
         });
     }
 
-    /** Completes a lifecycle action. Returns whether the instance was waiting at that hook. */
-    boolean complete(SimulatedInstance machine, Transition transition) {
-        boolean waits = waitsAt(machine, transition);
-        if (waits) {
-            Objects.requireNonNull(machine.hookTimeout).cancel();
-            leaveHook(machine);
-        }
-        return waits;
-    }
-
-    boolean hold(SimulatedInstance machine, Transition transition) {
-        boolean waits = waitsAt(machine, transition);
-        if (waits && world.time.now() - machine.waitsSince < HOOK_TIMEOUT * MOST_TIMEOUTS) {
-            Objects.requireNonNull(machine.hookTimeout).cancel();
-            extendHook(machine);
-        }
-        return waits;
-    }
-
-    private static boolean waitsAt(SimulatedInstance machine, Transition transition) {
-        return machine.inGroup && new LifecycleState(machine.lifecycle).waitsAt(transition);
-    }
-
-    private void enterHook(SimulatedInstance machine, String lifecycle) {
-        move(machine, lifecycle);
-        machine.waitsSince = world.time.now();
-        extendHook(machine);
-    }
-
-    private void extendHook(SimulatedInstance machine) {
-        String lifecycle = machine.lifecycle;
-        machine.hookTimeout = world.time.after(HOOK_TIMEOUT, () -> {
-            if (machine.lifecycle.equals(lifecycle)) {
-                if (waitsAt(machine, Transition.TERMINATING)) {
-                    world.each(invariant -> invariant.expires(machine));
-                }
-                leaveHook(machine);
-            }
-        });
-    }
-
-    /** Continues after a hook. */
-    private void leaveHook(SimulatedInstance machine) {
-        if (machine.isLeaving()) {
-            proceed(machine);
-        } else {
-            move(machine, "InService");
-        }
-    }
-
-    private void move(SimulatedInstance machine, String lifecycle) {
+    void move(SimulatedInstance machine, String lifecycle) {
         machine.lifecycle = lifecycle;
         changed();
     }
@@ -281,10 +262,18 @@ final class AwsModel {
     private void scale() {
         List<SimulatedInstance> serving = serving();
         for (int missing = desired - serving.size(); missing > 0; missing--) {
-            launch();
+            if (!warmPool.resumeOne()) {
+                launch();
+            }
         }
-        if (serving.size() > desired) {
-            retire(serving.get(world.random.nextInt(serving.size())));
+        List<SimulatedInstance> left = new ArrayList<>(serving);
+        while (left.size() > desired) {
+            SimulatedInstance surplus = left.remove(world.random.nextInt(left.size()));
+            if (world.plan.has(Option.WARM_POOL) && surplus.runs() && surplus.lifecycle.equals("InService")) {
+                warmPool.receiveReturning(surplus);
+            } else {
+                retire(surplus);
+            }
         }
     }
 
@@ -295,7 +284,7 @@ final class AwsModel {
                 .toList();
     }
 
-    void launch() {
+    SimulatedInstance launch() {
         launched++;
         Address address = world.plan.has(Option.ADDRESSES_REUSED) && !freed.isEmpty() ? freed.remove() : newAddress();
         SimulatedInstance machine =
@@ -305,6 +294,14 @@ final class AwsModel {
         machine.inGroup = true;
         machines.put(machine.id, machine);
         changed();
+        world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
+        return machine;
+    }
+
+    /** Starts a stopped instance as if it were launched. */
+    void resume(SimulatedInstance machine) {
+        machine.state = InstanceState.PENDING;
+        move(machine, "Pending");
         world.time.after(500 + world.random.nextLong(3_000), () -> boot(machine));
     }
 
@@ -317,12 +314,16 @@ final class AwsModel {
             return;
         }
         machine.state = InstanceState.RUNNING;
-        if (world.plan.has(Option.HOOKS)) {
-            enterHook(machine, "Pending:Wait");
+        if (machine.isWarm()) {
+            warmPool.enter(machine, Transition.LAUNCHING);
         } else {
-            move(machine, "InService");
+            putInService(machine);
         }
         world.started(machine);
+    }
+
+    private void putInService(SimulatedInstance machine) {
+        world.hooks.pass(machine, Transition.LAUNCHING, "Pending:Wait", () -> move(machine, "InService"));
     }
 
     /** Gives a machine another address. */
@@ -338,7 +339,10 @@ final class AwsModel {
         List<Instance> instances = inGroup()
                 .map(machine -> instance(machine, Optional.of(new LifecycleState(machine.lifecycle))))
                 .toList();
-        history.add(new Moment(world.time.now(), new Group("etcd", desired, instances, tag)));
+        int weight = world.plan.has(Option.WEIGHTS) ? WEIGHT : 1;
+        Map<InstanceId, Integer> weights = new HashMap<>();
+        instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
+        history.add(new Moment(world.time.now(), new Group("etcd", desired * weight, instances, tag, weights)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }

@@ -11,10 +11,12 @@ import io.etcdaws.membership.Group;
 import io.etcdaws.membership.Instance;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
+import io.etcdaws.membership.LifecycleState;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Transition;
 import io.etcdaws.simulation.Plan.Option;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
 record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, InstanceMetadata {
@@ -36,7 +39,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     @Override
     public CompletionStage<Optional<Notice>> notice() {
-        return call("metadata", () -> program.machine.notice, false);
+        return call("metadata", () -> program.machine.notice(), false);
     }
 
     @Override
@@ -51,6 +54,12 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     private Group see(Node node) {
         Group told = told();
+        SimulatedInstance self = program.machine;
+        if (told.find(node.id()).isEmpty() && self.isWarm()) {
+            Instance warm = AwsModel.instance(self, Optional.of(new LifecycleState(self.lifecycle)));
+            return told.withInstances(
+                    Stream.concat(told.instances().stream(), Stream.of(warm)).toList());
+        }
         if (told.find(node.id()).isEmpty()) {
             throw AwsFailures.of(Kind.NOT_IN_GROUP, node.id() + " is in no auto scaling group");
         }
@@ -99,6 +108,10 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     @Override
     public CompletionStage<String> record(Node node, String group, String tag) {
         return act(() -> {
+            if (world.calls.tagRefused) {
+                throw AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
+            }
+            world.note(node.id().value(), "tagged the group");
             world.aws.tag(tag);
             return "the tag is " + tag;
         });
@@ -110,13 +123,35 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
             world.each(invariant -> invariant.released(program));
         }
         return act(
-                () -> world.aws.complete(program.machine, transition) ? "the group goes on" : "it waits for nothing");
+                () -> world.hooks.complete(program.machine, transition) ? "the group goes on" : "it waits for nothing");
     }
 
     @Override
     public CompletionStage<String> hold(Node node, String group, Transition transition) {
-        return act(
-                () -> world.aws.hold(program.machine, transition) ? "the group waits longer" : "it waits for nothing");
+        return act(() ->
+                world.hooks.extend(program.machine, transition) ? "the group waits longer" : "it waits for nothing");
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
+        return call("autoscaling:DescribeLifecycleHooks", () -> world.plan.has(Option.HOOKS), true);
+    }
+
+    /** Streams what this node's member has applied into the bucket. Its etcd must run until the end. */
+    CompletionStage<String> saveSnapshot() {
+        CompletableFuture<String> saved = new CompletableFuture<>();
+        SimulatedEtcd member = program.machine.etcd;
+        Entry applied = member == null || !member.serves() ? null : member.disk.committed;
+        program.deliverAfter(200 + world.random.nextLong(8_000), () -> {
+            if (applied == null || program.machine.etcd != member || world.calls.bucketFails) {
+                saved.completeExceptionally(new IOException("the snapshot is incomplete"));
+            } else {
+                world.note(program.machine.id.value(), "saves a snapshot at " + applied);
+                world.snapshots.add(applied);
+                saved.complete("saved");
+            }
+        });
+        return saved;
     }
 
     private CompletionStage<String> act(Supplier<String> action) {

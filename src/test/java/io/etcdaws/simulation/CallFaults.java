@@ -32,6 +32,9 @@ final class CallFaults {
     /** Whether AWS gives one instance the address of another. */
     boolean awsMixes;
 
+    boolean tagRefused;
+    boolean bucketFails;
+
     /** The maximum age of AWS answers, in milliseconds. */
     long awsLag;
 
@@ -55,6 +58,8 @@ final class CallFaults {
         awsFailing = 0;
         awsPartial = 0;
         awsMixes = false;
+        tagRefused = false;
+        bucketFails = false;
         awsLag = 0;
     }
 
@@ -99,7 +104,7 @@ final class CallFaults {
         if (happens(awsPartial)) {
             instances.removeIf(instance -> random.nextInt(2) != 0);
         }
-        return new Group(group.name(), group.desiredCapacity(), instances, group.clusterTag());
+        return group.withInstances(instances);
     }
 
     private boolean happens(int percent) {

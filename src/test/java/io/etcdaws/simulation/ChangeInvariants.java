@@ -10,7 +10,6 @@ import io.etcdaws.membership.MembershipChange;
 import io.etcdaws.membership.MembershipChange.Add;
 import io.etcdaws.membership.MembershipChange.Promote;
 import io.etcdaws.membership.MembershipChange.Remove;
-import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.PeerState.Serving;
 import io.etcdaws.membership.Rule;
@@ -342,7 +341,7 @@ record ChangeInvariants(Simulation world) {
         @Override
         void sent(InFlight flight) {
             // A detached instance may still get a termination notice.
-            if (world.convergedFor() >= 0 && flight.machine().notice.isEmpty()) {
+            if (world.convergedFor() >= 0 && flight.machine().notice().isEmpty()) {
                 throw violated(flight + " was sent though all had converged");
             }
         }
@@ -394,9 +393,7 @@ record ChangeInvariants(Simulation world) {
         }
 
         private static boolean isTerminating(SimulatedInstance machine) {
-            return machine.notice
-                    .filter(notice -> notice.kind() == Notice.Kind.TERMINATING)
-                    .isPresent();
+            return !machine.target.equals("InService") && !machine.interrupted;
         }
     }
 

@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.membership.ClusterId;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MemberId;
+import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -163,19 +164,21 @@ record DataInvariants(Simulation world) {
 
         @Override
         void released(Program program) {
-            if (world.aws.desired > 0) {
+            // The program may not know yet that a shutdown was called off.
+            if (world.aws.heldFor(AwsModel.REMEMBERED + MAX_AGE, group -> group.desiredCapacity() > 0)
+                    || !world.plan.has(Step.Kind.SHUT_DOWN)) {
                 check(program.machine, program + " lets its instance end");
             }
         }
 
         @Override
         void expires(SimulatedInstance machine) {
-            long since = world.time.now() - AwsModel.HOOK_TIMEOUT / 2;
+            long since = world.time.now() - HookModel.TIMEOUT / 2;
             boolean couldExtend = world.calls.awsIsAccurate()
                     && !world.calls.awsFailedSince(since)
                     && machine.periodic().stream()
                             .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
-            if (couldExtend) {
+            if (couldExtend && (!world.plan.has(Step.Kind.SHUT_DOWN) || world.plan.has(Option.SNAPSHOTS))) {
                 check(machine, "the terminate hook of " + machine + " expires");
             }
         }

@@ -5,7 +5,6 @@ import io.etcdaws.membership.ClusterTag;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.Member;
 import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.PeerUrl;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import java.util.ArrayList;
@@ -67,13 +66,7 @@ final class Faults {
             case TWIN -> world.startPeriodic(machine);
             case KILL_ETCD -> killEtcd(machine);
             case FREEZE_ETCD -> freeze(machine, millis);
-            case LOSE_DISK -> {
-                world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
-                machine.data = null;
-                machine.prepared = null;
-                machine.peersFile = step.amount() % 2 == 0 ? null : machine.peersFile;
-                world.reboot(machine);
-            }
+            case LOSE_DISK -> loseDisk(machine, step.amount() % 2 == 0);
             case REBOOT -> world.reboot(machine);
             case POWER_CUT -> machines.forEach(world::reboot);
             case POWER_CUT_AND_RETIRE -> {
@@ -114,12 +107,11 @@ final class Faults {
             case OPERATOR_HOST, UNKNOWN_INSTANCE -> world.leader().ifPresent(leader -> addHost(step, leader));
             case STRAY_ETCD -> startStray(step, machine);
             case INTERRUPT -> {
-                machine.notice = Optional.of(new Notice(Notice.Kind.INTERRUPTED, "spot interruption"));
+                machine.interrupted = true;
                 world.time.after(30_000, () -> aws.terminate(machine));
             }
             case REBALANCE -> {
-                machine.notice = machine.notice.or(
-                        () -> Optional.of(new Notice(Notice.Kind.AT_RISK, "rebalance recommendation")));
+                machine.atRisk = true;
                 aws.launch();
                 world.time.after(45_000, () -> aws.retire(machine));
             }
@@ -136,7 +128,43 @@ final class Faults {
                 world.api.full(true);
                 world.time.after(millis, () -> world.api.full(false));
             }
+            case INTERRUPT_AND_RETIRE -> {
+                interruptAndRetire(machine);
+                interruptAndRetire(machines.get((step.who() + step.amount() % 2) % machines.size()));
+            }
+            case SCALE_TO_ONE -> aws.setDesired(1);
+            case SHUT_DOWN -> shutDown(2 * millis);
+            case REPLACE_ROOT_VOLUMES ->
+                machines.forEach(each -> aws.replaceRootVolume(each, () -> {
+                    if (step.amount() % 2 == 1) {
+                        loseDisk(each, true);
+                    } else {
+                        world.reboot(each);
+                    }
+                }));
+            case TAG_REFUSED -> disturbCalls(millis, calls -> calls.tagRefused = true);
+            case BUCKET_FAILS -> disturbCalls(millis, calls -> calls.bucketFails = true);
         }
+    }
+
+    private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
+        world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
+        machine.data = null;
+        machine.prepared = null;
+        machine.peersFile = withPeersFile ? null : machine.peersFile;
+        world.reboot(machine);
+    }
+
+    private void interruptAndRetire(SimulatedInstance machine) {
+        machine.interrupted = true;
+        world.aws.retire(machine);
+        world.time.after(120_000, () -> world.aws.terminate(machine));
+    }
+
+    private void shutDown(long millis) {
+        int before = world.aws.desired;
+        world.aws.setDesired(0);
+        world.time.after(millis, () -> world.aws.setDesired(Math.max(before, world.aws.desired)));
     }
 
     private void killEtcd(SimulatedInstance machine) {

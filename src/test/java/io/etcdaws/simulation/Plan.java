@@ -42,7 +42,15 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         /** No one-shot run decides before each start of etcd. Periodic mode signals once that etcd may start. */
         STARTS_WITHOUT_DECISION(5),
         /** The group takes over a cluster whose members have DNS names and custom names. */
-        DNS_NAMES(12);
+        DNS_NAMES(12),
+        /** A load balancer drains the connections of an instance before the terminate hook. */
+        DRAINING(3),
+        /** The group has a warm pool, to which instances return when it scales in. */
+        WARM_POOL(5),
+        /** The desired capacity is in units, and each instance has several. */
+        WEIGHTS(4),
+        /** Snapshots have a location. */
+        SNAPSHOTS(2);
 
         private final int oneIn;
 
@@ -59,7 +67,7 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         }
         // An operator who installs the program beside a running etcd configures its data directory.
         if (options.contains(Option.DNS_NAMES)) {
-            options.removeAll(Set.of(Option.STARTS_WITHOUT_DECISION, Option.DATA_DIRECTORY_UNKNOWN));
+            options.removeAll(Set.of(Option.STARTS_WITHOUT_DECISION, Option.DATA_DIRECTORY_UNKNOWN, Option.WARM_POOL));
         }
         steps = steps.stream().sorted(Comparator.comparingLong(Step::at)).toList();
     }

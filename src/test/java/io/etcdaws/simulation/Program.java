@@ -15,6 +15,7 @@ import io.etcdaws.membership.Policy;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
 import io.etcdaws.reconcile.ReconcileSettings;
@@ -128,6 +129,8 @@ final class Program {
                 aws,
                 context.spawn(PeersFileWriter.create(disk, FILE_SETTINGS), "peers-file-writer"),
                 Optional.empty(),
+                Optional.<LastSnapshots.Saver>of(seen -> aws.saveSnapshot())
+                        .filter(saver -> isPeriodic() && world.plan.has(Option.SNAPSHOTS)),
                 disk,
                 Samples::endpoint,
                 Runnable::run,

@@ -98,10 +98,17 @@ final class Recovery {
                 || learnerServesOutside()
                 || listsMemberAsUnstarted()
                 || allOutside()
+                || tooFewToReplaceRootVolume()
                 || (world.leader().isEmpty()
                         && (initialClusterCannotForm() || unseenDataIsHeld() || waitsForSeenCluster()))
                 || foreignMemberIsDead()
                 || dataWereLost();
+    }
+
+    /** In a group of one or two, no member can reboot without costing the quorum. */
+    private boolean tooFewToReplaceRootVolume() {
+        return world.aws.group().expected().size() < 3
+                && world.aws.inGroup().anyMatch(machine -> machine.lifecycle.equals("ReplacingRootVolume:Wait"));
     }
 
     /** A member is listed at its old address, and other faults may have disabled the voters that could correct it. */

@@ -1,6 +1,9 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.membership.Address;
+import io.etcdaws.membership.Announcements;
+import io.etcdaws.membership.Announcements.Rebalance;
+import io.etcdaws.membership.Announcements.SpotAction;
 import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.InstanceState;
 import io.etcdaws.membership.MemberId;
@@ -28,13 +31,14 @@ final class SimulatedInstance {
 
     String lifecycle = "Pending";
 
-    /** The timeout of its most recent wait at a lifecycle hook. */
-    VirtualTime.@Nullable Event hookTimeout;
+    /** Its target lifecycle state. */
+    String target = "InService";
 
-    /** When that wait began. */
-    long waitsSince;
+    /** Whether EC2 has announced its interruption. */
+    boolean interrupted;
 
-    Optional<Notice> notice = Optional.empty();
+    /** Whether EC2 has recommended rebalancing. */
+    boolean atRisk;
 
     @Nullable
     SimulatedEtcd etcd;
@@ -117,6 +121,21 @@ final class SimulatedInstance {
 
     boolean isLeaving() {
         return lifecycle.startsWith("Terminating");
+    }
+
+    /** Whether it is in the warm pool, or on its way there. It is then not {@link #inGroup}. */
+    boolean isWarm() {
+        return lifecycle.startsWith("Warmed");
+    }
+
+    /** What the program makes of its metadata. */
+    Optional<Notice> notice() {
+        return new Announcements(
+                        Optional.of(target),
+                        Optional.of(new SpotAction("terminate", Optional.empty()))
+                                .filter(it -> interrupted),
+                        Optional.of(new Rebalance(Optional.empty())).filter(it -> atRisk))
+                .notice();
     }
 
     boolean hasData(Predicate<DataDisk> which) {

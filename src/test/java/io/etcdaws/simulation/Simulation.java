@@ -54,10 +54,14 @@ final class Simulation implements EtcdModel.Watcher {
     final EtcdModel etcd;
     final EtcdApi api;
     final AwsModel aws = new AwsModel(this);
+    final HookModel hooks = new HookModel(this);
     final Launcher launcher;
     final Coverage coverage;
     final Recovery recovery = new Recovery(this);
     final List<InFlight> inFlight = new ArrayList<>();
+
+    /** What each snapshot in the bucket holds. */
+    final List<Entry> snapshots = new ArrayList<>();
 
     /** Clusters that operators have formed by mistake. */
     final Set<ClusterId> strays = new HashSet<>();
@@ -77,6 +81,7 @@ final class Simulation implements EtcdModel.Watcher {
                     new FormingInvariants(this).all(),
                     new ChangeInvariants(this).all(),
                     new DataInvariants(this).all(),
+                    new LifecycleInvariants(this).all(),
                     new ProgressInvariants(this).all())
             .flatMap(List::stream)
             .toList();
@@ -512,8 +517,10 @@ final class Simulation implements EtcdModel.Watcher {
         List<Member> members = leader.get().disk.members();
         List<Instance> expected = aws.group().expected();
         boolean atRest = expected.size() == aws.desired
+                && aws.machines().stream().noneMatch(machine -> machine.runs() && machine.isWarm())
                 && expected.size() == aws.group().instances().size()
-                && aws.inGroup().noneMatch(machine -> machine.runs() && machine.notice.isPresent());
+                && aws.inGroup()
+                        .noneMatch(machine -> machine.runs() && machine.notice().isPresent());
         if (!atRest) {
             return "the group is still changing";
         }

@@ -110,7 +110,22 @@ record Step(long at, Kind kind, int who, int amount) {
          */
         GIVE_UP,
         /** etcd's database is full for that many seconds, so etcd grants no lock. */
-        FULL_DATABASE
+        FULL_DATABASE,
+        /**
+         * EC2 interrupts this spot instance and, if the amount is odd, the next one. With Capacity Rebalancing, the group also takes
+         * them out of service. They end after two minutes.
+         */
+        INTERRUPT_AND_RETIRE,
+        /** The desired capacity drops to 1. */
+        SCALE_TO_ONE,
+        /** The desired capacity is 0 for twice that many seconds. */
+        SHUT_DOWN,
+        /** An instance refresh replaces all root volumes. If the amount is odd, etcd's data is on them. */
+        REPLACE_ROOT_VOLUMES,
+        /** AWS refuses to tag the group for that many seconds. */
+        TAG_REFUSED,
+        /** No snapshot can be saved for that many seconds. */
+        BUCKET_FAILS
     }
 
     @Override

@@ -54,7 +54,7 @@ record AutoScalingApi(Cloud cloud) {
             case "RecordLifecycleActionHeartbeat" -> cloud.heartbeat(hookName(query), query.required("InstanceId"));
             case "SetDesiredCapacity" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
-                cloud.setDesired(Integer.parseInt(query.required("DesiredCapacity")));
+                cloud.setDesired(-Math.floorDiv(-Integer.parseInt(query.required("DesiredCapacity")), cloud.weight()));
             }
             case "TerminateInstanceInAutoScalingGroup" -> {
                 cloud.retire(query.required("InstanceId"));
@@ -94,15 +94,18 @@ record AutoScalingApi(Cloud cloud) {
 
     private String group(Cloud of) {
         var tags = List.copyOf(of.tags().entrySet());
+        List<CloudInstance> instances =
+                of.inGroup().stream().filter(it -> !it.inWarmPool()).toList();
         return text("AutoScalingGroupName", of.group())
-                + text("DesiredCapacity", of.desired())
-                + list("Instances", MEMBER, cloud.inGroup(), AutoScalingApi::instance)
+                + text("DesiredCapacity", of.desired() * of.weight())
+                + list("Instances", MEMBER, instances, this::instance)
                 + list("Tags", MEMBER, tags, tag -> text("Key", tag.getKey()) + text("Value", tag.getValue()));
     }
 
-    private static String instance(CloudInstance instance) {
+    private String instance(CloudInstance instance) {
         return text("InstanceId", instance.id())
                 + text("AvailabilityZone", instance.zone())
-                + text("LifecycleState", instance.lifecycle());
+                + text("LifecycleState", instance.lifecycle())
+                + (cloud.weight() == 1 ? "" : text("WeightedCapacity", cloud.weight()));
     }
 }

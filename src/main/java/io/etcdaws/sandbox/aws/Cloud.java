@@ -3,11 +3,16 @@ package io.etcdaws.sandbox.aws;
 import static io.etcdaws.sandbox.aws.CloudInstance.IN_SERVICE;
 import static io.etcdaws.sandbox.aws.CloudInstance.PENDING;
 import static io.etcdaws.sandbox.aws.CloudInstance.PENDING_WAIT;
+import static io.etcdaws.sandbox.aws.CloudInstance.RETURNING_WAIT;
+import static io.etcdaws.sandbox.aws.CloudInstance.ROOT_VOLUME_PROCEED;
+import static io.etcdaws.sandbox.aws.CloudInstance.ROOT_VOLUME_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.RUNNING;
 import static io.etcdaws.sandbox.aws.CloudInstance.SHUTTING_DOWN;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATED;
+import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_PROCEED;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATING_WAIT;
+import static io.etcdaws.sandbox.aws.CloudInstance.WARMED;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,6 +51,7 @@ public final class Cloud {
     private boolean hooks = true;
     private boolean refreshing;
     private int desired;
+    private int weight = 1;
 
     /** The number of the newest instance that the refresh replaces. */
     private int lastToReplace;
@@ -99,6 +105,15 @@ public final class Cloud {
         desired = capacity;
     }
 
+    /** Sets how much each instance counts. The API multiplies the desired number of instances by it. */
+    public synchronized void setWeight(int units) {
+        weight = units;
+    }
+
+    synchronized int weight() {
+        return weight;
+    }
+
     /** Adds or removes both lifecycle hooks. */
     public synchronized void setHooks(boolean present) {
         hooks = present;
@@ -132,6 +147,30 @@ public final class Cloud {
         terminate(instance);
     }
 
+    /** Begins to terminate an instance. A load balancer drains its connections until {@link #drained}. */
+    public synchronized void drain(String id) {
+        move(known(id), TERMINATING, RUNNING);
+    }
+
+    public synchronized void drained(String id) {
+        terminate(known(id));
+    }
+
+    /** Returns an instance to the warm pool, through the terminate hook. */
+    public synchronized void returnToWarmPool(String id) {
+        move(known(id), hooks ? RETURNING_WAIT : WARMED, RUNNING);
+    }
+
+    /** Takes an instance out of the warm pool, or puts it back into service after its root volume was replaced. */
+    public synchronized void resume(String id) {
+        move(known(id), booted(), RUNNING);
+    }
+
+    /** Begins to replace the root volume of an instance, through the terminate hook. */
+    public synchronized void replaceRootVolume(String id) {
+        move(known(id), hooks ? ROOT_VOLUME_WAIT : ROOT_VOLUME_PROCEED, RUNNING);
+    }
+
     /** Terminates an instance without its lifecycle hook. */
     public synchronized void lose(String id) {
         CloudInstance instance = known(id);
@@ -153,6 +192,10 @@ public final class Cloud {
         CloudInstance instance = held(hook, id);
         if (instance.lifecycle().equals(PENDING_WAIT) && proceed) {
             move(instance, IN_SERVICE, RUNNING);
+        } else if (instance.lifecycle().equals(RETURNING_WAIT) && proceed) {
+            move(instance, WARMED, RUNNING);
+        } else if (instance.lifecycle().equals(ROOT_VOLUME_WAIT) && proceed) {
+            move(instance, ROOT_VOLUME_PROCEED, RUNNING);
         } else {
             move(instance, TERMINATING_PROCEED, SHUTTING_DOWN);
         }
@@ -165,9 +208,12 @@ public final class Cloud {
 
     private CloudInstance held(String hook, String id) {
         CloudInstance instance = known(id);
-        String lifecycle =
-                hook.equals(LAUNCH_HOOK) ? PENDING_WAIT : hook.equals(TERMINATE_HOOK) ? TERMINATING_WAIT : "";
-        if (!instance.lifecycle().equals(lifecycle)) {
+        String holding = switch (instance.lifecycle()) {
+            case PENDING_WAIT -> LAUNCH_HOOK;
+            case TERMINATING_WAIT, RETURNING_WAIT, ROOT_VOLUME_WAIT -> TERMINATE_HOOK;
+            default -> "";
+        };
+        if (!hook.equals(holding)) {
             throw Refusal.validation("No active Lifecycle Action found with instance ID " + id);
         }
         return instance;

@@ -14,8 +14,13 @@ public record CloudInstance(int number, String address, String zone, String life
     static final String PENDING = "Pending";
     static final String PENDING_WAIT = "Pending:Wait";
     static final String IN_SERVICE = "InService";
+    static final String TERMINATING = "Terminating";
     static final String TERMINATING_WAIT = "Terminating:Wait";
     static final String TERMINATING_PROCEED = "Terminating:Proceed";
+    static final String RETURNING_WAIT = "Warmed:Pending:Wait";
+    static final String WARMED = "Warmed:Running";
+    static final String ROOT_VOLUME_WAIT = "ReplacingRootVolume:Wait";
+    static final String ROOT_VOLUME_PROCEED = "ReplacingRootVolume:Proceed";
     static final String RUNNING = "running";
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
@@ -41,9 +46,13 @@ public record CloudInstance(int number, String address, String zone, String life
         return runs() && lifecycle.equals(IN_SERVICE);
     }
 
+    boolean inWarmPool() {
+        return lifecycle.startsWith("Warmed:");
+    }
+
     /** Whether it is or will be in service. */
     boolean counts() {
-        return !over() && (lifecycle.startsWith(PENDING) || lifecycle.equals(IN_SERVICE));
+        return !over() && target().equals(IN_SERVICE);
     }
 
     boolean over() {
@@ -52,7 +61,10 @@ public record CloudInstance(int number, String address, String zone, String life
 
     /** The target lifecycle state. */
     String target() {
-        return lifecycle.startsWith(PENDING) || lifecycle.equals(IN_SERVICE) ? IN_SERVICE : "Terminated";
+        if (inWarmPool()) {
+            return WARMED;
+        }
+        return lifecycle.isEmpty() || lifecycle.startsWith(TERMINATING) ? "Terminated" : IN_SERVICE;
     }
 
     CloudInstance moved(String newLifecycle, String newState, Instant now) {

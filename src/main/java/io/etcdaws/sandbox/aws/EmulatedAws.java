@@ -160,6 +160,8 @@ public final class EmulatedAws {
             case THROTTLED -> completedFuture(refuse(query, throttled));
             case SERVER_ERROR ->
                 completedFuture(refuse(query, new Refusal(500, "InternalFailure", "Internal failure")));
+            case RESOURCE_IN_USE ->
+                completedFuture(refuse(query, new Refusal("ResourceInUse", "The resource is in use.")));
             case NO_ANSWER -> new CompletableFuture<>();
             case GARBAGE -> completedFuture(xml(200, "<" + query.action() + "Response><"));
             case EMPTY -> completedFuture(call(query, new Cloud("", "", 0, InstantSource.system())));
@@ -190,7 +192,7 @@ public final class EmulatedAws {
         return switch (metadataOutage.apply(instance.id())) {
             case NONE -> completedFuture(path.equals(TOKEN) ? token(instance, request) : read(instance, request));
             case THROTTLED -> completedFuture(plain(429, "429 - Too Many Requests"));
-            case SERVER_ERROR -> completedFuture(plain(500, "500 - Internal Server Error"));
+            case SERVER_ERROR, RESOURCE_IN_USE -> completedFuture(plain(500, "500 - Internal Server Error"));
             case NO_ANSWER -> new CompletableFuture<>();
             case GARBAGE -> completedFuture(plain(200, "{"));
             case EMPTY -> completedFuture(plain(200, ""));

@@ -5,6 +5,8 @@ public enum Outage {
     NONE,
     THROTTLED,
     SERVER_ERROR,
+    /** Another change of the group is under way. */
+    RESOURCE_IN_USE,
     NO_ANSWER,
     /** Reports success, but the answer is cut off. */
     GARBAGE,

@@ -1,0 +1,109 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.membership.Transition;
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Step.Kind;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What AWS announces costs neither quorum nor data. */
+record LifecycleInvariants(Simulation world) {
+    List<Invariant> all() {
+        return List.of(new AnnouncedChangesCostNoQuorum(), new ShutdownSavesAllWrites());
+    }
+
+    /** If nothing happens but what the group and EC2 announce, a cluster with hooks still serves with its data in the end. */
+    final class AnnouncedChangesCostNoQuorum extends Invariant {
+        private static final Set<Kind> ANNOUNCED = EnumSet.of(
+                Kind.RETIRE,
+                Kind.REFRESH,
+                Kind.SCALE_OUT,
+                Kind.SCALE_IN,
+                Kind.SCALE_TO_ONE,
+                Kind.STANDBY,
+                Kind.REBALANCE,
+                Kind.INTERRUPT_AND_RETIRE,
+                Kind.REPLACE_ROOT_VOLUMES);
+
+        /** The tag, and the launch hooks, come a round after the cluster. */
+        private static final long SETTLING = 10_000;
+
+        private @Nullable Entry first;
+        private long firstAt;
+
+        @Override
+        void acknowledged(Entry entry) {
+            if (first == null) {
+                first = entry;
+                firstAt = world.time.now();
+            }
+        }
+
+        @Override
+        void over() {
+            Entry written = first;
+            if (written == null) {
+                return;
+            }
+            boolean applies = world.plan.has(Option.HOOKS)
+                    && !world.plan.has(Option.ONE_SHOT)
+                    && !world.plan.has(Option.JOIN_AS_VOTER)
+                    && world.plan.examinesData()
+                    && world.plan.steps().stream()
+                            .allMatch(step -> ANNOUNCED.contains(step.kind()) && step.at() > firstAt + SETTLING);
+            if (applies
+                    && world.leader()
+                            .filter(leader -> leader.disk.last != null && leader.disk.last.holds(written))
+                            .isEmpty()) {
+                throw violated("the cluster is lost, although every change was announced");
+            }
+        }
+    }
+
+    /** When the last voter is released in a shutdown, a snapshot has every write that was acknowledged before the shutdown began. */
+    final class ShutdownSavesAllWrites extends Invariant {
+        private final Set<SimulatedInstance> released = new HashSet<>();
+        private @Nullable Entry acknowledged;
+
+        @Override
+        void acknowledged(Entry entry) {
+            if (world.aws.desired > 0) {
+                acknowledged = entry;
+            }
+        }
+
+        @Override
+        void released(Program program) {
+            SimulatedInstance machine = program.machine;
+            Entry written = acknowledged;
+            if (world.aws.desired > 0 || written == null || !world.hooks.holds(machine, Transition.TERMINATING)) {
+                return;
+            }
+            released.add(machine);
+            boolean hasLastCopy = isApplied(machine, written)
+                    && world.aws.machines().stream()
+                            .filter(other -> !released.contains(other) && !other.state.terminal())
+                            .noneMatch(other -> isApplied(other, written));
+            boolean excused = !world.plan.has(Option.SNAPSHOTS)
+                    || machine.holdsCopy()
+                    || world.recovery.diskLostUnseen()
+                    || world.recovery.diskRolledBack()
+                    || world.aws.isTagged(tag -> !tag.names(written.state().cluster())
+                            || tag.restore().isPresent())
+                    || !world.calls.awsIsAccurate()
+                    || world.snapshots.stream().anyMatch(snapshot -> snapshot.holds(written));
+            // A member that was behind may have saved its snapshot before it caught up.
+            boolean wasBehind = world.plan.steps().size() > 1 && !world.snapshots.isEmpty();
+            if (hasLastCopy && !excused && !wasBehind) {
+                throw violated(program + " gives up the last copy of " + written + " without a snapshot");
+            }
+        }
+
+        private static boolean isApplied(SimulatedInstance machine, Entry entry) {
+            return machine.hasData(disk -> disk.committed != null && disk.committed.holds(entry));
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.etcdaws.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.simulation.Plan.Option;
+import io.etcdaws.simulation.Step.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Ordinary events of AWS in a group of three. Every invariant holds, the program does what is expected, and the group converges. */
+@ExtendWith(QuietLog.class)
+final class LifecycleSimulationTest {
+    private static final long FORMED = 40_000;
+
+    @AutoClose
+    private final VirtualActors actors = new VirtualActors();
+
+    @Test
+    void twoSpotInstancesWithBothNoticesLeave() {
+        assertShows("decided to remove", List.of(Option.HOOKS), step(Kind.INTERRUPT_AND_RETIRE, 1));
+    }
+
+    @Test
+    void instancesThatReturnToTheWarmPoolLeaveAndJoinAgainLater() {
+        assertShows(
+                "put this instance into its warm pool",
+                List.of(Option.HOOKS, Option.WARM_POOL),
+                step(Kind.SCALE_TO_ONE, 1),
+                new Step(FORMED + 90_000, Kind.SCALE_OUT, 0, 1));
+    }
+
+    @Test
+    void votersKeepTheirVotesWhileTheirConnectionsAreDrained() {
+        assertShows(
+                "wait for its replacement to become a voter",
+                List.of(Option.HOOKS, Option.DRAINING),
+                step(Kind.RETIRE, 1),
+                new Step(FORMED + 1, Kind.RETIRE, 1, 1));
+    }
+
+    @Test
+    void withoutHooksVotersLeaveWhileTheirConnectionsAreDrained() {
+        assertShows("decided to remove", List.of(Option.DRAINING), step(Kind.SCALE_TO_ONE, 1));
+    }
+
+    @Test
+    void aShutdownSavesALastSnapshot() {
+        assertShows("saves a snapshot", List.of(Option.HOOKS, Option.SNAPSHOTS), step(Kind.SHUT_DOWN, 40));
+    }
+
+    @Test
+    void aShutdownWaitsWhileTheBucketFails() {
+        assertShows(
+                "saves a snapshot",
+                List.of(Option.HOOKS, Option.SNAPSHOTS),
+                new Step(FORMED - 1, Kind.BUCKET_FAILS, 0, 80),
+                step(Kind.SHUT_DOWN, 100));
+    }
+
+    @Test
+    void rootVolumesAreReplacedOneAtATime() {
+        assertShows("replace the root volume", List.of(Option.HOOKS), step(Kind.REPLACE_ROOT_VOLUMES, 1));
+    }
+
+    @Test
+    void weightedInstancesFormAClusterAndAreReplaced() {
+        assertShows("decided to remove", List.of(Option.HOOKS, Option.WEIGHTS), step(Kind.REBALANCE, 1));
+    }
+
+    @Test
+    void aTagThatWasRefusedIsWrittenLater() {
+        assertShows("tagged the group", List.of(), new Step(5_000, Kind.TAG_REFUSED, 0, 150));
+    }
+
+    private static Step step(Kind kind, int amount) {
+        return new Step(FORMED, kind, 0, amount);
+    }
+
+    private void assertShows(String event, List<Option> options, Step... steps) {
+        EnumSet<Option> chosen = EnumSet.noneOf(Option.class);
+        chosen.addAll(options);
+        for (long seed = 1; seed <= 5; seed++) {
+            Plan plan = new Plan(seed, 3, EtcdModel.Version.V3_5, chosen, List.of(steps), 260_000);
+            List<String> told = new ArrayList<>();
+            Optional<Violation> violation = Simulation.explain(plan, actors, told::add);
+            String transcript = String.join("\n", told);
+            assertEquals(Optional.empty(), violation, transcript);
+            assertTrue(transcript.contains(event), transcript);
+            assertTrue(plan.has(Kind.SHUT_DOWN) || transcript.contains("world       converged"), transcript);
+        }
+    }
+}
