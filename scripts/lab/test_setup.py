@@ -1,0 +1,45 @@
+"""Checks what a node's scripts do at its first boot, without booting one. test_cloud_init.py boots them."""
+
+import random
+
+from support import SCRIPTS, DirectoryTest, run
+
+MIB = 1 << 20
+
+
+class BlankDiskTest(DirectoryTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.disk = self.directory / "disk"
+
+    def is_blank(self, content: bytes, change: str = "") -> bool:
+        self.disk.write_bytes(content)
+        said = run("bash", "-c", f". {SCRIPTS}/setup\ndisk={self.disk}\n{change}\nif is_blank $disk; then echo blank; else echo used; fi")
+        self.assertIn(said, ("blank\n", "used\n"))
+        return said == "blank\n"
+
+    def test_aNewVolumeIsBlankIfItsBlocksAreZerosOrRandom(self) -> None:
+        noise = random.Random(1).randbytes(8 * MIB)
+        self.assertTrue(self.is_blank(noise))
+        self.assertTrue(self.is_blank(noise[:4096] + bytes(MIB) + noise))
+
+    def test_randomBytesWithASignatureOrOtherContentAreNotBlank(self) -> None:
+        noise = random.Random(2).randbytes(8 * MIB)
+        for change in (
+            "mkfs.ext4 -q -E nodiscard $disk",
+            "chmod 600 $disk; mkswap -q $disk",
+            r"printf 'LUKS\xba\xbe\x00\x01' | dd of=$disk conv=notrunc status=none",
+            "seq 10000 | dd of=$disk bs=1M seek=3 conv=notrunc status=none",
+            "blkid() { return 8; }",  # blkid(8): an ambivalent result
+            "blkid() { return 4; }",  # blkid(8): an error
+            'head() { command head "$@"; return 1; }',  # a read error
+            ": >$disk",
+        ):
+            with self.subTest(change):
+                self.assertFalse(self.is_blank(noise, change))
+
+    def test_aFileSystemWhoseStartWasOverwrittenIsNotBlank(self) -> None:
+        for source in ("zero", "urandom"):
+            damage = f"dd if=/dev/{source} of=$disk bs=1M count=16 conv=notrunc status=none"
+            with self.subTest(source):
+                self.assertFalse(self.is_blank(b"", f"truncate -s 1G $disk; mkfs.ext4 -q -b 4096 $disk; {damage}"))
