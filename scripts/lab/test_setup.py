@@ -3,6 +3,7 @@
 import random
 
 from support import SCRIPTS, DirectoryTest, run
+from test_node_formats import NodeTest
 
 MIB = 1 << 20
 
@@ -43,3 +44,35 @@ class BlankDiskTest(DirectoryTest):
             damage = f"dd if=/dev/{source} of=$disk bs=1M count=16 conv=notrunc status=none"
             with self.subTest(source):
                 self.assertFalse(self.is_blank(b"", f"truncate -s 1G $disk; mkfs.ext4 -q -b 4096 $disk; {damage}"))
+
+
+class PackagesTest(NodeTest):
+    WITHOUT_JAVA = "mv /stubs/bin/java /root; rm -f /usr/{,local/}bin/java; mkdir -p /usr/lib/jvm; mount -t tmpfs none /usr/lib/jvm"
+    # The message of rpm's lib/rpmlock.c, which dnf passes on.
+    LOCKED = "error: can't create transaction lock on /var/lib/rpm/.rpm.lock (Resource temporarily unavailable)"
+
+    def locked_at_first(self, name: str, times: int, then: str) -> str:
+        return f"""(($(grep -c '^{name} ' /calls) > {times})) || {{ echo "{self.LOCKED}" >&2; exit 1; }}\n{then}"""
+
+    def test_setupInstallsJavaWithDnfWhenTheLockIsFreeAndOnlyOnce(self) -> None:
+        root = self.node()
+        root.stub("sleep", "")
+        root.stub("dnf", self.locked_at_first("dnf", 20, "mv /root/java /stubs/bin"))
+        root.run(f"rm /etc/debian_version; {self.WITHOUT_JAVA}; etcd-aws setup; etcd-aws setup --again")
+        self.assertEqual(21, root.read("/calls").count("dnf -q -y install java-17-amazon-corretto-headless"))
+
+    def test_setupStartsNothingIfItCannotInstallJava(self) -> None:
+        root = self.node()
+        root.stub("sleep", "")
+        root.stub("apt-get", "echo no mirror >&2; exit 100")
+        self.assertIn("no mirror\netcd-aws setup: cannot install", root.run(f"{self.WITHOUT_JAVA}; etcd-aws setup", 1))
+        self.assertEqual("", root.run("ls /enabled"))
+
+    def test_installWaitsForTheLockOfRpmButNotForOtherErrors(self) -> None:
+        root = self.node()
+        root.stub("sleep", "")
+        root.stub("rpm", "echo error: Failed dependencies >&2; exit 1")
+        self.assertIn("Failed dependencies", root.run("rm /etc/debian_version; touch etcd-aws-1.rpm; scripts/install", 1))
+        self.assertNotIn("sleep", root.read("/calls"))
+        root.stub("rpm", self.locked_at_first("rpm", 3, ""))
+        self.assertEqual(2, root.run("scripts/install").count("waiting for another program"))
