@@ -268,7 +268,7 @@ Parameters:
 Rules:
   SubnetsAreOfTheVpc:
     Assertions:
-      - Assert: !EachMemberEquals [!ValueOfAll ['AWS::EC2::Subnet::Id', VpcId], !Ref VpcId]
+      - Assert: !EachMemberEquals [!ValueOf [SubnetIds, VpcId], !Ref VpcId]
         AssertDescription: Every subnet must be in the VPC.
   SshNeedsKeyAndSource:
     RuleCondition: !Equals [!Ref AdminAccess, ssh]
@@ -354,7 +354,7 @@ Conditions:
   HasOwnAuthority: !Or [!Condition TlsFromSecretsManager, !Condition TlsFromSsm]
 
 Resources:
-  # --- Network -------------------------------------------------------------------------------------------------------
+  # --- Network
   ClientSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:
@@ -427,7 +427,7 @@ Resources:
       ToPort: 22
       Description: SSH for operators
 
-  # --- Permissions -----------------------------------------------------------------------------------------------------
+  # --- Permissions
   NodeRole:
     Type: AWS::IAM::Role
     Properties:
@@ -599,7 +599,7 @@ Resources:
     Properties:
       Roles: [!Ref NodeRole]
 
-  # --- TLS -----------------------------------------------------------------------------------------------------------
+  # --- TLS
   AuthoritySecret:
     Type: AWS::SecretsManager::Secret
     Condition: HasSecrets
@@ -617,7 +617,7 @@ Resources:
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
 
-  # --- Audit lines, which outlive the instances ----------------------------------------------------------------------
+  # --- Audit lines, which outlive the instances
   AuditLog:
     Type: AWS::Logs::LogGroup
     Properties:
@@ -632,7 +632,7 @@ Resources:
       LogGroupName: !Ref AuditLog
       LogStreamName: audit
 
-  # --- Backups -------------------------------------------------------------------------------------------------------
+  # --- Backups
   SnapshotBucket:
     Type: AWS::S3::Bucket
     Condition: HasSnapshots
@@ -655,7 +655,7 @@ Resources:
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
 
-  # --- Machines ------------------------------------------------------------------------------------------------------
+  # --- Machines
   LaunchTemplate:
     Type: AWS::EC2::LaunchTemplate
     Properties:
@@ -781,10 +781,7 @@ Resources:
         Count: !Ref ClusterSize
         Timeout: PT20M
     UpdatePolicy:
-      # CloudFormation launches one extra instance, waits until it is a voter in a cluster with quorum, and then terminates
-      # an old one. It does not wait for the terminate hook, so several old instances may wait at the same time. etcd-aws
-      # protects the quorum: it completes the hook only after the member has left safely. If a new node does not become
-      # ready, for example without quorum, the update is rolled back.
+      # docs/deploy-aws.md explains the steps of an update, and the lifecycle hooks.
       AutoScalingRollingUpdate:
         MaxBatchSize: 1
         MinInstancesInService: !Ref ClusterSize
@@ -812,12 +809,10 @@ Resources:
         - Granularity: 1Minute
       TargetGroupARNs: !If [HasLoadBalancer, [!Ref TargetGroup], !Ref 'AWS::NoValue']
       LifecycleHookSpecificationList:
-        # Completed when this node's etcd is a healthy voter. After the timeout, the instance is replaced.
         - LifecycleHookName: etcd-aws-launch
           LifecycleTransition: autoscaling:EC2_INSTANCE_LAUNCHING
           HeartbeatTimeout: 1200
           DefaultResult: ABANDON
-        # Completed when this node's member has left the cluster. A broken instance is terminated after the timeout.
         - LifecycleHookName: etcd-aws-terminate
           LifecycleTransition: autoscaling:EC2_INSTANCE_TERMINATING
           HeartbeatTimeout: 300
@@ -826,7 +821,7 @@ Resources:
         - { Key: Name, Value: !Ref AWS::StackName, PropagateAtLaunch: false }
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName, PropagateAtLaunch: false }
 
-  # --- Load balancer and name ----------------------------------------------------------------------------------------
+  # --- Load balancer and name
   LoadBalancerSecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Condition: HasLoadBalancer
@@ -942,7 +937,7 @@ Resources:
         HostedZoneId: !GetAtt NetworkLoadBalancer.CanonicalHostedZoneID
         EvaluateTargetHealth: false
 
-  # --- Alarms --------------------------------------------------------------------------------------------------------
+  # --- Alarms
   NotReadyAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms

@@ -156,7 +156,7 @@ Parameters:
 Rules:
   SubnetsAreOfTheVpc:
     Assertions:
-      - Assert: !EachMemberEquals [!ValueOfAll ['AWS::EC2::Subnet::Id', VpcId], !Ref VpcId]
+      - Assert: !EachMemberEquals [!ValueOf [SubnetIds, VpcId], !Ref VpcId]
         AssertDescription: Every subnet must be in the VPC.
   EtcdIsChecked:
     RuleCondition: !Not [!Equals [!Ref EtcdUrl, '']]

@@ -500,6 +500,12 @@ class TemplatesTest(unittest.TestCase):
         for name in NAMES:
             self.assertLessEqual((TEMPLATES / f"{name}.yaml").stat().st_size, 51_200, name)
 
+    def test_theRuleForSubnetsLooksOnlyAtTheGivenOnes(self) -> None:
+        """Fn::ValueOfAll may cover all subnets of the account, which would refuse every account with two VPCs."""
+        for name in ("etcd-peers", "etcd-proxy"):
+            (rule,) = load(name)["Rules"]["SubnetsAreOfTheVpc"]["Assertions"]
+            self.assertEqual({"Fn::EachMemberEquals": [{"Fn::ValueOf": ["SubnetIds", "VpcId"]}, {"Ref": "VpcId"}]}, rule["Assert"])
+
     def test_evenSizesAreRefused(self) -> None:
         self.assertEqual(["1", "3", "5", "7"], load("etcd-peers")["Parameters"]["ClusterSize"]["AllowedValues"])
 
