@@ -129,7 +129,8 @@ def update_changes(release: str, old: Rendering, new: Rendering) -> Iterator[str
             continue
         paths = [["Properties", *path.split("/")] for path in replacing_properties(before["Type"])]
         for path in [*paths, ["DeletionPolicy"], ["UpdateReplacePolicy"]]:
-            if value_at(before, path) != value_at(after, path):
+            change = (value_at(before, path), value_at(after, path))
+            if change[0] != change[1] and change != ("Retain", "RetainExceptOnCreate"):  # the same for a resource that exists
                 yield f"resource {name}: {path[-1]} changes from {value_at(before, path)!r} to {value_at(after, path)!r}"
         if before["Type"] == "AWS::CloudFormation::Stack":
             nested = update_changes(release, nested_stack(RELEASES[release], before), nested_stack(ROOT, after))
