@@ -15,7 +15,7 @@ Metadata:
       - Label: { default: Disks }
         Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, VolumeKmsKeyArn, DataVolumesOnTermination]
       - Label: { default: Backups }
-        Parameters: [Snapshots]
+        Parameters: [Snapshots, SnapshotKmsKey]
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: TLS }
@@ -42,6 +42,7 @@ Metadata:
       VolumeKmsKeyArn: { default: KMS key for the volumes }
       DataVolumesOnTermination: { default: Data volumes of terminated instances }
       Snapshots: { default: Snapshots in S3 }
+      SnapshotKmsKey: { default: KMS key for the snapshots }
       BundleUrl: { default: etcd-aws bundle }
       BundleSha256: { default: SHA-256 of the bundle }
       EtcdUrl: { default: etcd release }
@@ -149,6 +150,14 @@ Parameters:
     Description: >-
       Whether to save a snapshot of etcd's data every 30 minutes in a new S3 bucket. The bucket remains and costs money
       until you delete it, even after the stack is deleted.
+  SnapshotKmsKey:
+    Type: String
+    Default: ''
+    AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
+    Description: >-
+      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the
+      snapshots of the old key unless its policy allows it.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
@@ -342,6 +351,7 @@ Conditions:
   HasTlsBalancer: !And [!Condition HasTls, !Condition HasLoadBalancer]
   HasTlsName: !And [!Condition HasTls, !Condition HasDnsName]
   HasSnapshots: !Equals [!Ref Snapshots, 'yes']
+  HasSnapshotKey: !Not [!Equals [!Ref SnapshotKmsKey, '']]
   HasAlarms: !Equals [!Ref Alarms, 'yes']
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
   HasBackupAlarm: !And [!Condition HasSnapshots, !Condition HasAlarms]
@@ -548,6 +558,13 @@ Resources:
               - s3:DeleteObject
               - s3:AbortMultipartUpload
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}/*'
+          - !If
+            - HasSnapshotKey
+            - Sid: EncryptSnapshots
+              Effect: Allow
+              Action: [kms:GenerateDataKey, kms:Decrypt]
+              Resource: !Ref SnapshotKmsKey
+            - !Ref AWS::NoValue
   MetricsPolicy:
     Type: AWS::IAM::RolePolicy
     Condition: HasAlarms
@@ -636,7 +653,7 @@ Resources:
   SnapshotBucket:
     Type: AWS::S3::Bucket
     Condition: HasSnapshots
-    DeletionPolicy: Retain
+    DeletionPolicy: RetainExceptOnCreate
     UpdateReplacePolicy: Retain
     Properties:
       PublicAccessBlockConfiguration:
@@ -646,7 +663,10 @@ Resources:
         RestrictPublicBuckets: true
       BucketEncryption:
         ServerSideEncryptionConfiguration:
-          - ServerSideEncryptionByDefault: { SSEAlgorithm: AES256 }
+          - ServerSideEncryptionByDefault: !If
+              - HasSnapshotKey
+              - { SSEAlgorithm: 'aws:kms', KMSMasterKeyID: !Ref SnapshotKmsKey }
+              - { SSEAlgorithm: AES256 }
       LifecycleConfiguration:
         Rules: # etcd-aws itself deletes old snapshots. An expiration rule would also delete the last one.
           - Id: incomplete-uploads

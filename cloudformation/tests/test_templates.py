@@ -390,6 +390,23 @@ class TemplatesTest(unittest.TestCase):
             self.assertEqual(365, log["RetentionInDays"])
             self.assertIn(f"--audit-log '{log['LogGroupName']}'", rendering.user_data())
 
+    def test_aCustomersKeyEncryptsTheSnapshotsAndTheNodesMayUseIt(self) -> None:
+        key = "arn:aws:kms:us-east-1:123456789012:key/c"
+        for given, encryption in (("", {"SSEAlgorithm": "AES256"}), (key, {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key})):
+            rendering = Rendering(Template("etcd-peers"), {"SnapshotKmsKey": given})
+            (bucket,) = rendering.of_type("AWS::S3::Bucket").values()
+            self.assertEqual([{"ServerSideEncryptionByDefault": encryption}], bucket["BucketEncryption"]["ServerSideEncryptionConfiguration"])
+        allowed = normal(rendering.policies()["snapshots"])
+        self.assertIn({"Sid": "EncryptSnapshots", "Effect": "Allow", "Action": ["kms:Decrypt", "kms:GenerateDataKey"], "Resource": key}, allowed)
+        command = [ROOT / "scripts/iam-policy", "--bucket", PSEUDO["SnapshotBucket"], "--kms-key"]
+        self.assertEqual(allowed, normal(json.loads(subprocess.check_output([*command, key, "snapshots"]))))
+        for wrong in ([key.replace("key/", "alias/"), "snapshots"], [key, "member"], []):
+            self.assertEqual(2, subprocess.run([*command, *wrong], capture_output=True).returncode, wrong)
+
+    def test_theBucketOutlivesItsStackButNotAFailedCreation(self) -> None:
+        bucket = load("etcd-peers")["Resources"]["SnapshotBucket"]
+        self.assertEqual(("RetainExceptOnCreate", "Retain"), (bucket["DeletionPolicy"], bucket["UpdateReplacePolicy"]))
+
     def test_aProxyMayChangeNothing(self) -> None:
         for rendering in renderings("etcd-proxy"):
             for statement in rendering.statements():
