@@ -30,6 +30,7 @@ locals {
     VolumeKmsKeyArn          = var.VolumeKmsKeyArn
     DataVolumesOnTermination = var.DataVolumesOnTermination
     Snapshots                = var.Snapshots
+    SnapshotKmsKey           = var.SnapshotKmsKey
     BundleUrl                = var.BundleUrl
     BundleSha256             = var.BundleSha256
     EtcdUrl                  = var.EtcdUrl

@@ -75,6 +75,12 @@ variable "Snapshots" {
   default     = null
 }
 
+variable "SnapshotKmsKey" {
+  description = "The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the snapshots of the old key unless its policy allows it."
+  type        = string
+  default     = null
+}
+
 variable "BundleUrl" {
   description = "The S3 URL of the bundle that `scripts/deploy bundle` creates. The bucket must be in this region. `scripts/deploy stack` uploads the bundle."
   type        = string
