@@ -592,6 +592,12 @@ Resources:
             Effect: Allow
             Action: logs:PutLogEvents
             Resource: !Sub 'arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/etcd-aws/${AWS::StackName}:log-stream:audit'
+          - Sid: SendFailuresAndCopies
+            Effect: Allow
+            Action: [logs:CreateLogStream, logs:PutLogEvents]
+            Resource:
+              - !Sub 'arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/etcd-aws/${AWS::StackName}:log-stream:setup/*'
+              - !Sub 'arn:${AWS::Partition}:logs:${AWS::Region}:${AWS::AccountId}:log-group:/etcd-aws/${AWS::StackName}/*:log-stream:*'
   # Permissions for the Session Manager agent. AWS's managed policy would also allow reading all parameters of the account.
   SessionManagerPolicy:
     Type: AWS::IAM::RolePolicy
@@ -642,11 +648,27 @@ Resources:
       RetentionInDays: 365
       Tags:
         - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
-  # All nodes share one stream, so they need no permission to create streams.
   AuditStream:
     Type: AWS::Logs::LogStream
     Properties:
       LogGroupName: !Ref AuditLog
+      LogStreamName: audit
+  # A copy that outlives the stack. With a fixed name, it would block a new stack of the same name.
+  KeptLog:
+    Type: AWS::Logs::LogGroup
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      LogGroupName: !Sub ['/etcd-aws/${AWS::StackName}/${Id}', { Id: !Select [2, !Split [/, !Ref 'AWS::StackId']] }]
+      RetentionInDays: 365
+      Tags:
+        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+  KeptStream:
+    Type: AWS::Logs::LogStream
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      LogGroupName: !Ref KeptLog
       LogStreamName: audit
 
   # --- Backups
@@ -775,7 +797,7 @@ Resources:
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
-                  --signal '${AWS::StackName}/Group'
+                  --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'
             - Token: !If [HasToken, !Ref ClusterToken, !Ref 'AWS::StackName']
               TlsOption: !If
                 - HasOwnAuthority
@@ -811,7 +833,7 @@ Resources:
         SuspendProcesses: [AZRebalance, AlarmNotification, HealthCheck, ReplaceUnhealthy, ScheduledActions]
       AutoScalingReplacingUpdate: { WillReplace: false }
       AutoScalingScheduledAction: { IgnoreUnmodifiedGroupSizeProperties: true }
-    DependsOn: [InstallPolicy, AuditPolicy, AuditStream, PeersToPeers, PeersFromPeers]
+    DependsOn: [InstallPolicy, AuditPolicy, AuditStream, KeptStream, PeersToPeers, PeersFromPeers]
     Properties:
       AutoScalingGroupName: !Ref AWS::StackName
       MinSize: !Ref ClusterSize

@@ -7,6 +7,7 @@ match scripts/iam-policy, and user data must be valid shell. scripts/lab/test_sc
 
 from __future__ import annotations
 
+import fnmatch
 import functools
 import itertools
 import json
@@ -17,6 +18,7 @@ import unittest
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import yaml
 from moto.iam.access_control import IAMPolicy, PermissionResult
@@ -29,12 +31,14 @@ NOTHING = object()  # AWS::NoValue
 # Placeholders for the pseudo parameters and for the resources that user data refers to.
 PSEUDO = {
     "AWS::StackName": "etcd",
+    "AWS::StackId": "arn:aws:cloudformation:us-east-1:123456789012:stack/etcd/id-1",
     "AWS::Region": "us-east-1",
     "AWS::AccountId": "123456789012",
     "AWS::Partition": "aws",
     "AWS::URLSuffix": "amazonaws.com",
     "AWS::NoValue": NOTHING,
     "NetworkLoadBalancer.DNSName": "etcd-1.elb.us-east-1.amazonaws.com",
+    "KeptLog": "/etcd-aws/etcd/id-1",
     "SnapshotBucket": "etcd-snapshots-1",
     "AuthoritySecret": "arn:aws:secretsmanager:us-east-1:123456789012:secret:Authority-1",
     "ClientSecret": "arn:aws:secretsmanager:us-east-1:123456789012:secret:Client-1",
@@ -386,9 +390,29 @@ class TemplatesTest(unittest.TestCase):
 
     def test_auditLinesOutliveTheInstancesInALogOfTheStack(self) -> None:
         for rendering in renderings("etcd-peers"):
-            (log,) = rendering.of_type("AWS::Logs::LogGroup").values()
+            log = rendering.of_type("AWS::Logs::LogGroup")["AuditLog"]
             self.assertEqual(365, log["RetentionInDays"])
             self.assertIn(f"--audit-log '{log['LogGroupName']}'", rendering.user_data())
+
+    def test_aCopyOfTheAuditLinesOutlivesTheStackAndBlocksNoNewStackOfItsName(self) -> None:
+        def kept(rendering: Rendering) -> dict[str, dict[str, Any]]:
+            return {each["Type"]: each["Properties"] for each in rendering.resources.values() if each.get("DeletionPolicy") == "Retain"}
+
+        first = renderings("etcd-peers")[0]
+        with mock.patch.dict(PSEUDO, {"AWS::StackId": PSEUDO["AWS::StackId"].replace("id-1", "id-2")}):
+            second = Rendering(Template("etcd-peers"), {})
+        log, stream = kept(first)["AWS::Logs::LogGroup"], kept(first)["AWS::Logs::LogStream"]  # a deleted stream takes its lines along
+        self.assertEqual((365, log["LogGroupName"]), (log["RetentionInDays"], stream["LogGroupName"]))
+        self.assertIn(f"--set 'AUDIT_LOG_COPY={log['LogGroupName']}'", first.user_data())
+        self.assertNotIn(log["LogGroupName"], [group["LogGroupName"] for group in second.of_type("AWS::Logs::LogGroup").values()])
+
+    def test_aNodeMayWriteOnlyToTheLogsOfItsStack(self) -> None:
+        statements = renderings("etcd-peers")[0].policies()["audit"]["Statement"]
+        patterns = [resource for statement in statements for resource in listed(statement["Resource"])]
+        for group, allowed in (("/etcd-aws/etcd", True), (PSEUDO["KeptLog"], True), ("/etcd-aws/etcd-2", False)):
+            for stream in ("audit", "setup/i-1"):
+                arn = f"arn:aws:logs:us-east-1:123456789012:log-group:{group}:log-stream:{stream}"
+                self.assertEqual(allowed, any(fnmatch.fnmatchcase(arn, pattern) for pattern in patterns), arn)
 
     def test_aCustomersKeyEncryptsTheSnapshotsAndTheNodesMayUseIt(self) -> None:
         key = "arn:aws:kms:us-east-1:123456789012:key/c"
