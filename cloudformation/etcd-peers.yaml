@@ -449,7 +449,7 @@ Resources:
             Principal: { Service: ec2.amazonaws.com }
             Action: sts:AssumeRole
       Policies:
-        # Only the actions that etcd-aws calls. `scripts/iam-policy` prints the same policy.
+        # `scripts/iam-policy` prints the same policy.
         - PolicyName: etcd-aws
           PolicyDocument:
             Version: '2012-10-17'
@@ -479,8 +479,7 @@ Resources:
                 Condition:
                   ForAllValues:StringEquals: { 'aws:TagKeys': ['etcd-aws:cluster-id'] }
                   'Null': { 'aws:TagKeys': 'false' }
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   # Permissions for `etcd-aws setup` at the first boot.
   InstallPolicy:
     Type: AWS::IAM::RolePolicy
@@ -507,7 +506,6 @@ Resources:
             Resource: !Sub
               - arn:${AWS::Partition}:s3:::${Object}
               - Object: !Select [1, !Split ['s3://', !Ref EtcdUrl]]
-          # The first node stores the certificate authority in the secret.
           - !If
             - HasSecrets
             - Sid: UseTheAuthority
@@ -629,16 +627,14 @@ Resources:
     Properties:
       Description: !Sub 'Certificate authority of the etcd cluster ${AWS::StackName}. Only members may read it'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   ClientSecret:
     Type: AWS::SecretsManager::Secret
     Condition: HasSecrets
     Properties:
       Description: !Sub 'Client certificate for the etcd cluster ${AWS::StackName}'
       KmsKeyId: !If [HasTlsKey, !Ref TlsKmsKeyArn, !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
 
   # --- Audit lines, which outlive the instances
   AuditLog:
@@ -646,8 +642,7 @@ Resources:
     Properties:
       LogGroupName: !Sub '/etcd-aws/${AWS::StackName}'
       RetentionInDays: 365
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   AuditStream:
     Type: AWS::Logs::LogStream
     Properties:
@@ -661,8 +656,7 @@ Resources:
     Properties:
       LogGroupName: !Sub ['/etcd-aws/${AWS::StackName}/${Id}', { Id: !Select [2, !Split [/, !Ref 'AWS::StackId']] }]
       RetentionInDays: 365
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   KeptStream:
     Type: AWS::Logs::LogStream
     DeletionPolicy: Retain
@@ -694,8 +688,7 @@ Resources:
           - Id: incomplete-uploads
             Status: Enabled
             AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 }
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
 
   # --- Machines
   LaunchTemplate:
@@ -760,7 +753,7 @@ Resources:
               set -euo pipefail
               # The images have curl, but not all of them have the AWS CLI.
               metadata() { # PATH
-                  local patient=(-fsS --retry 4 --retry-all-errors) url=http://169.254.169.254/latest token
+                  local patient=(-fsS --noproxy '*' --retry 4 --retry-all-errors) url=http://169.254.169.254/latest token
                   token=$(curl "${!patient[@]}" -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$url/api/token")
                   curl "${!patient[@]}" -H "X-aws-ec2-metadata-token: $token" "$url/meta-data/$1"
               }
@@ -772,27 +765,48 @@ Resources:
                   curl -fsS --connect-timeout 10 --retry 5 --aws-sigv4 "aws:amz:${AWS::Region}:$service" \
                       -u "$(entry AccessKeyId):$(entry SecretAccessKey)" -H "x-amz-security-token: $(entry Token)" "$@"
               }
-              tell_failure() {
+              tell_failure() { # the signal comes last, because it ends this instance
+                  set +e
+                  exec 2>&3
+                  cat "$work/errors" >&2
+                  line="etcd-aws: setup failed: cannot $step: $(tail -n 3 "$work/errors" | tr -cs ' !#-[]-~' ' ')"
+                  printf '\n%s\n' "$line" >>/dev/console
+                  id=$(metadata instance-id)
+                  logs() { # ACTION MORE
+                      request logs -m 5 --retry 1 -H "X-Amz-Target: Logs_20140328.$1" -H 'Content-Type: application/x-amz-json-1.1' \
+                          -d "{\"logGroupName\": \"$log\", \"logStreamName\": \"setup/$id\"$2}" 'https://logs.${AWS::Region}.${AWS::URLSuffix}/'
+                  }
+                  for log in '/etcd-aws/${AWS::StackName}' '${KeptLog}'; do
+                      logs CreateLogStream ''
+                      logs PutLogEvents ", \"logEvents\": [{\"timestamp\": $(date +%s000), \"message\": \"$line\"}]"
+                  done
                   request cloudformation -d 'Action=SignalResource&Version=2010-05-15&Status=FAILURE' \
-                      -d 'StackName=${AWS::StackName}&LogicalResourceId=Group' -d "UniqueId=$(metadata instance-id)" \
+                      -d 'StackName=${AWS::StackName}&LogicalResourceId=Group' -d "UniqueId=$id" \
                       'https://cloudformation.${AWS::Region}.${AWS::URLSuffix}/'
               }
+              work=$(mktemp -d) step='download ${BundleUrl}'
+              exec 3>&2 2>"$work/errors"
               trap tell_failure EXIT
-              work=$(mktemp -d)
               object='${BundleUrl}' object=${!object#s3://}
-              request s3 -H "x-amz-content-sha256: $(sha256sum </dev/null | cut -d ' ' -f 1)" -o "$work/bundle.tar.gz" \
+              request s3 --retry-all-errors -H "x-amz-content-sha256: $(sha256sum </dev/null | cut -d ' ' -f 1)" -o "$work/bundle.tar.gz" \
                   "https://${!object%%/*}.s3.${AWS::Region}.${AWS::URLSuffix}/${!object#*/}"
+              step='unpack ${BundleUrl}'
               echo "${BundleSha256}  $work/bundle.tar.gz" | sha256sum --check --quiet
               tar -xzf "$work/bundle.tar.gz" -C /opt
-              rm -r "$work"
+              step='install the package'
               cd /opt/etcd-aws
               if [[ -e /etc/debian_version ]]; then
                   apt-get -qq -y --no-install-recommends -o DPkg::Lock::Timeout=300 install ./*.deb
               else
-                  rpm -U ./*.rpm
+                  until LC_ALL=C rpm -U ./*.rpm 2>"$work/errors"; do # rpm does not wait for its lock
+                      grep -q 'transaction lock' "$work/errors" && ((SECONDS < 300)) || exit 1
+                      sleep 2
+                  done
               fi
-              rm ./*.deb ./*.rpm
-              trap - EXIT # setup reports its own failures to CloudFormation
+              trap - EXIT # setup reports its own failures
+              exec 2>&3 3>&-
+              cat "$work/errors" >&2
+              rm -r "$work" ./*.deb ./*.rpm
               etcd-aws setup --role member \
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
@@ -989,8 +1003,7 @@ Resources:
         etcd" and "curl 127.0.0.1:2378/status".
       Namespace: etcd-aws
       MetricName: Ready
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Minimum
       Period: 60
       EvaluationPeriods: 5
@@ -1000,8 +1013,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   NoLeaderAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1011,8 +1023,7 @@ Resources:
         back the members that have data.
       Namespace: etcd-aws
       MetricName: HasLeader
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Maximum
       Period: 60
       EvaluationPeriods: 2
@@ -1022,8 +1033,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   NotConvergedAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1033,8 +1043,7 @@ Resources:
         removed, or a node cannot join. To see why, run "curl 127.0.0.1:2378/status" on a node.
       Namespace: etcd-aws
       MetricName: Converged
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Minimum
       Period: 60
       EvaluationPeriods: 10
@@ -1044,8 +1053,7 @@ Resources:
       TreatMissingData: breaching
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   CertificateAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasCertificateAlarm
@@ -1055,8 +1063,7 @@ Resources:
         On the node, run "journalctl -u etcd-aws-certificates". See "Rotate certificates" in docs/runbooks.md.
       Namespace: etcd-aws
       MetricName: CertificateDays
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Minimum
       Period: 300
       EvaluationPeriods: 1
@@ -1065,8 +1072,7 @@ Resources:
       TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   DatabaseAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
@@ -1076,8 +1082,7 @@ Resources:
         or see "The database is nearly full" in docs/alerts.md.
       Namespace: etcd-aws
       MetricName: DatabaseUsed
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Maximum
       Period: 300
       EvaluationPeriods: 2
@@ -1086,8 +1091,7 @@ Resources:
       TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
   BackupAlarm:
     Type: AWS::CloudWatch::Alarm
     Condition: HasBackupAlarm
@@ -1097,8 +1101,7 @@ Resources:
         data. On a node, run "journalctl -u etcd-aws | grep snapshot".
       Namespace: etcd-aws
       MetricName: BackedUp
-      Dimensions:
-        - { Name: Group, Value: !Ref Group }
+      Dimensions: [{ Name: Group, Value: !Ref Group }]
       Statistic: Minimum
       Period: 300
       EvaluationPeriods: 3
@@ -1107,8 +1110,7 @@ Resources:
       TreatMissingData: notBreaching # NotReadyAlarm covers missing metrics
       AlarmActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
       OKActions: !If [HasAlarmTopic, [!Ref AlarmTopicArn], !Ref 'AWS::NoValue']
-      Tags:
-        - { Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref AWS::StackName }]
 
 Outputs:
   ClientSecretArn:

@@ -380,7 +380,7 @@ Resources:
               set -euo pipefail
               # The images have curl, but not all of them have the AWS CLI.
               metadata() { # PATH
-                  local patient=(-fsS --retry 4 --retry-all-errors) url=http://169.254.169.254/latest token
+                  local patient=(-fsS --noproxy '*' --retry 4 --retry-all-errors) url=http://169.254.169.254/latest token
                   token=$(curl "${!patient[@]}" -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$url/api/token")
                   curl "${!patient[@]}" -H "X-aws-ec2-metadata-token: $token" "$url/meta-data/$1"
               }
@@ -392,27 +392,40 @@ Resources:
                   curl -fsS --connect-timeout 10 --retry 5 --aws-sigv4 "aws:amz:${AWS::Region}:$service" \
                       -u "$(entry AccessKeyId):$(entry SecretAccessKey)" -H "x-amz-security-token: $(entry Token)" "$@"
               }
-              tell_failure() {
+              tell_failure() { # the signal comes last, because it ends this instance
+                  set +e
+                  exec 2>&3
+                  cat "$work/errors" >&2
+                  line="etcd-aws: setup failed: cannot $step: $(tail -n 3 "$work/errors" | tr -cs ' !#-[]-~' ' ')"
+                  printf '\n%s\n' "$line" >>/dev/console
+                  id=$(metadata instance-id)
                   request cloudformation -d 'Action=SignalResource&Version=2010-05-15&Status=FAILURE' \
-                      -d 'StackName=${AWS::StackName}&LogicalResourceId=Group' -d "UniqueId=$(metadata instance-id)" \
+                      -d 'StackName=${AWS::StackName}&LogicalResourceId=Group' -d "UniqueId=$id" \
                       'https://cloudformation.${AWS::Region}.${AWS::URLSuffix}/'
               }
+              work=$(mktemp -d) step='download ${BundleUrl}'
+              exec 3>&2 2>"$work/errors"
               trap tell_failure EXIT
-              work=$(mktemp -d)
               object='${BundleUrl}' object=${!object#s3://}
-              request s3 -H "x-amz-content-sha256: $(sha256sum </dev/null | cut -d ' ' -f 1)" -o "$work/bundle.tar.gz" \
+              request s3 --retry-all-errors -H "x-amz-content-sha256: $(sha256sum </dev/null | cut -d ' ' -f 1)" -o "$work/bundle.tar.gz" \
                   "https://${!object%%/*}.s3.${AWS::Region}.${AWS::URLSuffix}/${!object#*/}"
+              step='unpack ${BundleUrl}'
               echo "${BundleSha256}  $work/bundle.tar.gz" | sha256sum --check --quiet
               tar -xzf "$work/bundle.tar.gz" -C /opt
-              rm -r "$work"
+              step='install the package'
               cd /opt/etcd-aws
               if [[ -e /etc/debian_version ]]; then
                   apt-get -qq -y --no-install-recommends -o DPkg::Lock::Timeout=300 install ./*.deb
               else
-                  rpm -U ./*.rpm
+                  until LC_ALL=C rpm -U ./*.rpm 2>"$work/errors"; do # rpm does not wait for its lock
+                      grep -q 'transaction lock' "$work/errors" && ((SECONDS < 300)) || exit 1
+                      sleep 2
+                  done
               fi
-              rm ./*.deb ./*.rpm
-              trap - EXIT # setup reports its own failures to CloudFormation
+              trap - EXIT # setup reports its own failures
+              exec 2>&3 3>&-
+              cat "$work/errors" >&2
+              rm -r "$work" ./*.deb ./*.rpm
               etcd-aws setup --role proxy --group '${PeersGroupName}' ${EtcdOption} ${TlsOption} \
                   ${AgentOption} --ec2-clock \
                   --signal '${AWS::StackName}/Group'

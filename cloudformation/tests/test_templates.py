@@ -474,7 +474,7 @@ class TemplatesTest(unittest.TestCase):
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
                 script = rendering.user_data()
-                self.assertLess(len(script), 4096)
+                self.assertLess(len(script), 16_384)  # the limit of EC2
                 if script in checked:
                     continue
                 checked.add(script)
@@ -503,10 +503,10 @@ class TemplatesTest(unittest.TestCase):
                 self.assertEqual(("HTTP", "2381", "/readyz"), tuple(target[f"HealthCheck{part}"] for part in ("Protocol", "Port", "Path")))
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
-        """test_periodic_template.py runs the user data of members."""
+        """test_cloud_init.py runs the user data of members. Only they have log groups."""
         texts = [renderings(name)[0].user_data() for name in ("etcd-peers", "etcd-proxy")]
         first, second = (text.split("etcd-aws setup")[0] for text in texts)
-        self.assertEqual(first, second)
+        self.assertEqual(re.sub(r"(?s)    logs\(\) .*?    done\n", "", first), second)
 
     def test_everyMachineHasAClockThatItReachesAndCanBeEntered(self) -> None:
         for name in ("etcd-peers", "etcd-proxy"):

@@ -1,7 +1,10 @@
 """Checks what a node's scripts do at its first boot, without booting one. test_cloud_init.py boots them."""
 
+import json
 import random
+import re
 
+from scratch_root import ScratchRoot
 from support import SCRIPTS, DirectoryTest, run
 from test_node_formats import NodeTest
 
@@ -76,3 +79,40 @@ class PackagesTest(NodeTest):
         self.assertNotIn("sleep", root.read("/calls"))
         root.stub("rpm", self.locked_at_first("rpm", 3, ""))
         self.assertEqual(2, root.run("scripts/install").count("waiting for another program"))
+
+
+class ReasonTest(NodeTest):
+    SETUP = "etcd-aws setup --signal etcd/Group --audit-log /etcd-aws/etcd"
+
+    def failing_node(self) -> ScratchRoot:
+        """Its instance id is i-1, and it may not write to CloudWatch Logs."""
+        root = self.node()
+        root.write("/opt/etcd-aws/aws-request", '#!/bin/bash\necho "aws-request $*" >>/calls\n[[ $1 != logs ]] && echo i-1\n', 0o755)
+        return root
+
+    def reason(self, root: ScratchRoot, command: str, code: int = 1) -> str:
+        root.run(f": >/dev/console; : >/calls; {command}", code)
+        (line,) = root.read("/dev/console").strip().splitlines()
+        *_, logged, signal = (call for call in root.read("/calls").splitlines() if re.match("aws-request (logs|cloudformation)", call))
+        self.assertRegex(signal, "UniqueId=i-1 -d Status=FAILURE$")
+        sent = json.loads(logged.partition(" -d ")[2])
+        self.assertEqual(("/etcd-aws/etcd", "setup/i-1", line), (sent["logGroupName"], sent["logStreamName"], sent["logEvents"][0]["message"]))
+        self.assertTrue(line.startswith("etcd-aws: setup failed: "), line)
+        return line
+
+    def test_eachKindOfFailureIsOneLineOnTheConsoleAndInTheLogBeforeTheSignal(self) -> None:
+        root = self.failing_node()
+        self.assertRegex(self.reason(root, f"{self.SETUP} --role 'a\"b\\ü'", 2), "--role must be member, once or proxy, not a b$")
+        self.assertRegex(self.reason(root, f"{self.SETUP} --data-device /dev/none"), "failed: the device /dev/none does not exist$")
+        self.assertIn("etcd-aws-certificates: cannot read /missing", self.reason(root, f"{self.SETUP} --tls-authority /missing"))
+        install = self.SETUP.replace("etcd-aws setup", "cp /opt/etcd-aws/aws-request scripts/systemd; scripts/install")
+        self.assertIn("cannot read /missing", self.reason(root, f"{install} --tls-authority /missing"))
+        root.stub("chown", "exit 1")
+        self.assertIn("(at: chown etcd:etcd", self.reason(root, self.SETUP))
+
+    def test_aNodeThatDoesNotBecomeReadyQuotesItsJournal(self) -> None:
+        root = self.failing_node()
+        root.stub("curl", "exit 7")
+        root.stub("journalctl", '[[ $* != *" etcd-aws "* ]] || echo waiting for 3 instances')
+        root.run("sed -i s/READY_SECONDS=900/READY_SECONDS=0/ /opt/etcd-aws/setup")
+        self.assertRegex(self.reason(root, self.SETUP), "not ready after 0 s.*waiting for 3 instances")
