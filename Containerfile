@@ -4,10 +4,10 @@
 #   docker build -f Containerfile -t etcd-aws .
 #   docker run --read-only --cap-drop=all -v /etc/sysconfig/:/etc/sysconfig/ etcd-aws [--once]
 #
-# JDK_IMAGE  an image with a JDK 17 or newer, built on the same C library as BASE_IMAGE
+# JDK_IMAGE  an image with a JDK 17 or newer, whose glibc is not newer than that of BASE_IMAGE
 # BASE_IMAGE any image with glibc and libstdc++; no shell is required
 ARG JDK_IMAGE=docker.io/library/eclipse-temurin:17-jdk-jammy
-ARG BASE_IMAGE=gcr.io/distroless/cc-debian12
+ARG BASE_IMAGE=gcr.io/distroless/cc-debian13
 
 FROM ${JDK_IMAGE} AS runtime
 ARG MODULES=java.base,java.logging,java.naming,java.xml,jdk.crypto.ec,jdk.unsupported

@@ -2,9 +2,11 @@
 
 import json
 import os
+import re
 import shutil
 import stat
 import tempfile
+import unittest
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +37,13 @@ def inspect(image: str) -> dict[str, Any]:
 def health_check() -> list[str]:
     image = inspect(IMAGE)
     return (image.get("HealthCheck") or image["Healthcheck"])["Test"]
+
+
+class BaseImageTest(unittest.TestCase):
+    def test_theDefaultBaseImageStillGetsUpdates(self) -> None:
+        """Distroless ended its builds for Debian 12 in September 2026."""
+        (debian,) = re.findall(r"(?m)^ARG BASE_IMAGE=.*-debian(\d+)$", (ROOT / "Containerfile").read_text())
+        self.assertGreaterEqual(int(debian), 13)
 
 
 class ImageTest(DirectoryTest):
