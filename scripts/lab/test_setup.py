@@ -3,6 +3,9 @@
 import json
 import random
 import re
+import ssl
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import boto3
@@ -12,6 +15,7 @@ from scratch_root import ScratchRoot
 from server import MOTO, aws_cli_settings, listen, reset_moto, serve
 from support import SCRIPTS, DirectoryTest, run
 from test_node_formats import AUTHORITY, CERTIFICATES, PKI, SINGLE, NodeTest
+from test_templates import Rendering, Template
 
 MIB = 1 << 20
 
@@ -190,3 +194,72 @@ class StaleAnswersTest(NodeTest):
 
     def test_aSecretThatDoesNotExistFailsInTheEnd(self) -> None:
         self.assertRegex(self.call("etcd-aws setup --tls-authority secretsmanager:authority", 1), "(?s)cannot write secretsmanager:authority: .*NotFound")
+
+
+class ProxyTest(NodeTest):
+    """Only the proxy can reach the host aws.invalid, whose certificate is from a private authority."""
+
+    def setUp(self) -> None:
+        self.root = self.node(network=True)
+        self.root.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=aws.invalid -keyout /root/key.pem -out /etc/private.pem")
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.root.files / "etc/private.pem", self.root.files / "root/key.pem")
+        self.called: list[str] = []
+        self.tunnels: list[str] = []
+        test = self
+
+        class Proxy(BaseHTTPRequestHandler):
+            def do_CONNECT(self) -> None:
+                test.tunnels.append(self.path)
+                self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+                with tls.wrap_socket(self.connection, server_side=True) as inner:
+                    Proxy(inner, self.client_address, self.server)
+
+            def do_POST(self) -> None:
+                self.rfile.read(int(self.headers["Content-Length"]))
+                test.called += re.findall(r"(\w+)/aws4_request", self.headers["Authorization"])
+                body = json.dumps({"VersionId": "1", "SecretString": AUTHORITY}).encode()
+                self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body))
+
+        proxy = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        self.addCleanup(proxy.shutdown)
+        self.url = f"http://127.0.0.1:{proxy.server_port}"
+        self.root.stub("curl", 'exec /usr/bin/curl "$@" --retry 0')
+        self.root.stub("sleep", "[[ $1 != 60 ]]")
+
+    def call(self, command: str, code: int = 0) -> str:
+        variables = aws_cli_settings("https://aws.invalid") | {"AWS_REGION": "us-east-1", "ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9"}
+        variables["ETCD_LISTEN_METRICS_URLS"] = "http://127.84.0.9:9"
+        return self.root.run(f"export {' '.join(f'{name}={value}' for name, value in variables.items())}; {command}", code)
+
+    def set_up_node(self) -> None:
+        options = "--group etcd --audit-log audit --tls-authority secretsmanager:authority"
+        self.call(f"etcd-aws setup {options} --set HTTPS_PROXY={self.url} --set AWS_CA_BUNDLE=/etc/private.pem")
+
+    def test_setupAndTheScriptOfEachUnitCallAwsThroughTheProxy(self) -> None:
+        self.set_up_node()
+        self.called.clear()
+        self.root.stub("journalctl", """echo '{"MESSAGE": "audit {}", "__CURSOR": "1", "__REALTIME_TIMESTAMP": "1000"}'""")
+        as_in_the_units = "set -a; . /etc/etcd-aws/audit.env; . /etc/etcd-aws/metrics.env; STATE_DIRECTORY=/root"
+        self.call(f"{as_in_the_units}; cd /opt/etcd-aws; ./etcd-aws-certificates renew; ./etcd-aws-metrics; ./etcd-aws-audit")
+        self.assertEqual(["secretsmanager", "monitoring", "logs"], self.called)
+        self.assertIn(f"HTTPS_PROXY={self.url}\n", self.root.run("etcd-aws --once"))  # the Java stub prints its environment
+
+    def test_noProxyAndARemovedProxyApplyAtOnce(self) -> None:
+        self.set_up_node()
+        self.tunnels.clear()
+        self.root.stub("curl", 'exec /usr/bin/curl "$@" --retry 0 --resolve aws.invalid:443:127.84.0.9')
+        for setting in ("NO_PROXY=.invalid", "HTTPS_PROXY="):
+            self.assertIn("Failed to connect to aws.invalid", self.call(f"etcd-aws setup --again --set {setting}", 1))
+        self.assertEqual([], self.tunnels)
+
+    def test_noCallToTheMetadataOrToThisNodeUsesAProxy(self) -> None:
+        self.set_up_node()
+        self.root.stub("curl", "")
+        self.call(f""": >/calls; /opt/etcd-aws/aws-request metadata instance-id; /opt/etcd-aws/etcd-aws-metrics --print
+            (. /opt/etcd-aws/setup; is_ready); (. {CERTIFICATES}; etcd $OWN/v3/auth/status {{}})""")
+        self.root.write("/root/metadata", Rendering(Template("etcd-peers"), {}).user_data().partition("request()")[0])
+        self.call(". /root/metadata; metadata instance-id")
+        calls = re.findall(r"(?m)^curl .*", self.root.read("/calls"))
+        self.assertEqual((9, []), (len(calls), [call for call in calls if "--noproxy *" not in call]))
