@@ -14,11 +14,16 @@ import itertools
 import os
 import shutil
 import signal
+import ssl
 import subprocess
 import tempfile
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+
+from werkzeug import Request, Response
+from werkzeug.serving import BaseWSGIServer
 
 from server import Aws, aws_cli_settings, listen, reset_moto, serve
 from support import PATIENCE_SECONDS, run, wait_until, write
@@ -43,12 +48,32 @@ def enter(namespace: str) -> None:
             raise OSError(ctypes.get_errno(), f"cannot enter {namespace}")
 
 
+@contextlib.contextmanager
+def new_volume() -> Iterator[str]:
+    """A loop device that reads as random bytes, as a new encrypted EBS volume may."""
+    with tempfile.NamedTemporaryFile(prefix="etcd-aws-volume.") as file:
+        Path(file.name).write_bytes(os.urandom(256 << 20))
+        device = run("losetup", "--find", "--show", file.name).strip()
+        try:
+            yield device
+        finally:
+            run("losetup", "--detach", device)
+
+
+def show_disk(root: Path, device: str) -> list[str]:
+    """Makes lsblk under this root list a loop device as a disk. Returns the command that creates the device on the machine."""
+    write(root / "usr/local/bin/lsblk", f'#!/bin/sh\n/usr/bin/lsblk "$@" | sed "s|^{device} loop |{device} disk |"\n', 0o755)
+    number = os.stat(device).st_rdev
+    return ["mknod", device, "b", str(os.major(number)), str(os.minor(number))]
+
+
 class Cloud:
     """The emulated AWS, the network of the machines, and the machines. A process has one at a time, because it has one moto."""
 
     def __init__(self, rootfs: str, group: str, desired: int) -> None:
         self.rootfs = rootfs
         self.disks = rootfs  # the overlay layers of new machines, top layer first
+        self.console = "pipe"  # with read-only, new machines have a /dev/console, which goes to their console.log
         self.prefix = f"ea{os.getpid()}c{next(CLOUD_NUMBERS)}"
         self.work = Path(tempfile.mkdtemp(prefix="etcd-aws-nodes."))
         self.machines: dict[str, Machine] = {}
@@ -61,11 +86,18 @@ class Cloud:
         self.plug(self.aws_namespace, "aws", f"{SUBNET}.253/24", f"{METADATA_ADDRESS}/32", f"{AWS_ADDRESS}/32")
         reset_moto()
         self.aws = Aws(group, SUBNET, desired)
+        self.servers: list[BaseWSGIServer] = []
+        self.offer(self.aws.call, AWS_ADDRESS, AWS_PORT)
+        self.offer(self.metadata, METADATA_ADDRESS, 80)
+
+    def offer(self, answer: Callable[[Request], Any], address: str, port: int, tls: ssl.SSLContext | None = None) -> None:
+        """Serves in the network of the machines."""
         with ThreadPoolExecutor(initializer=enter, initargs=(self.aws_namespace,)) as inside:
-            services = ((self.aws.call, AWS_ADDRESS, AWS_PORT), (self.aws.metadata, METADATA_ADDRESS, 80))
-            self.servers = [inside.submit(listen, *service).result() for service in services]
-        for server in self.servers:
-            serve(server)
+            self.servers.append(inside.submit(listen, answer, address, port, tls).result())
+        serve(self.servers[-1])
+
+    def metadata(self, request: Request) -> Response:
+        return self.aws.metadata(request)
 
     def plug(self, namespace: str, link: str, *addresses: str) -> None:
         """Creates a network namespace and connects its eth0 to the bridge."""
@@ -125,7 +157,7 @@ class Machine:
             cgroup.mkdir(exist_ok=True)
         enter_cgroups = "".join(f"echo $$ >{cgroup}/cgroup.procs; " for cgroup in cgroups)
         command = ["systemd-nspawn", "-q", "-D", str(self.root), "-b", "--register=no", "--keep-unit"]
-        command += [f"--machine={self.namespace}", f"--hostname={self.instance}", "--console=pipe", "--kill-signal=SIGRTMIN+3"]
+        command += [f"--machine={self.namespace}", f"--hostname={self.instance}", f"--console={self.cloud.console}", "--kill-signal=SIGRTMIN+3"]
         command += [f"--network-namespace-path=/run/netns/{self.namespace}"]
         with open(self.directory / "console.log", "a") as console:
             in_cgroups = ["bash", "-c", enter_cgroups + 'exec "$@"', "bash", *command]

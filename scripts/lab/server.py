@@ -5,6 +5,7 @@ import http.client
 import logging
 import os
 import re
+import ssl
 import subprocess
 import threading
 from collections.abc import Callable
@@ -81,8 +82,8 @@ def forward(request: Request, url: str) -> Response:
         return Response(answer.read(), answer.status, [header for header in answer.getheaders() if header[0] not in ("Date", "Server")])
 
 
-def listen(answer: Callable[[Request], Any], address: str = "127.0.0.1", port: int = 0) -> BaseWSGIServer:
-    return make_server(address, port, Request.application(answer), threaded=True)
+def listen(answer: Callable[[Request], Any], address: str = "127.0.0.1", port: int = 0, tls: ssl.SSLContext | None = None) -> BaseWSGIServer:
+    return make_server(address, port, Request.application(answer), threaded=True, ssl_context=tls)
 
 
 def serve(server: BaseWSGIServer) -> str:

@@ -1,8 +1,6 @@
 """Runs the user data of etcd-peers.yaml on a machine that has only the operating system and Java."""
 
-import contextlib
 import unittest
-from pathlib import Path
 
 from cluster import READY, SecureCluster, await_archive
 from machine_image import (
@@ -13,8 +11,8 @@ from machine_image import (
     ROOTFS,
     etcd_release,
 )
-from nodes import AWS_URL, Machine
-from support import run, sha256, wait_until
+from nodes import AWS_URL, new_volume, show_disk
+from support import sha256, wait_until
 from test_templates import PSEUDO, Rendering, Template
 
 # A curl stub for a new node. It serves S3 and Secrets Manager, and records CloudFormation calls. Other HTTPS requests fail.
@@ -38,38 +36,19 @@ def user_data() -> str:
     return script.replace(PSEUDO["AuthoritySecret"], "etcd/authority").replace(PSEUDO["ClientSecret"], "etcd/client")
 
 
-def reset(device: Path) -> bool:
-    with contextlib.suppress(OSError):  # it is busy until the kernel has released the mounts of its machine
-        (device / "reset").write_text("1")
-    return is_unused(device)
-
-
-def is_unused(device: Path) -> bool:
-    return (device / "initstate").read_text().strip() == "0"
-
-
 class UserDataTest(unittest.TestCase):
-    def attach_blank_disk(self, machine: Machine) -> str:
-        """Returns the path of a new block device in memory (zram)."""
-        if not Path("/sys/class/zram-control").is_dir():
-            run("modprobe", "zram")
-        device = wait_until(lambda: next(filter(is_unused, Path("/sys/block").glob("zram*")), None), "a zram device is unused")
-        (device / "disksize").write_text("256M")
-        self.addCleanup(wait_until, lambda: reset(device), f"{device.name} is reset")
-        machine.run("mknod", f"/dev/{device.name}", "b", *(device / "dev").read_text().strip().split(":"))
-        return f"/dev/{device.name}"
-
     def test_aNodeFromTheTemplateReplacesATerminatingOne(self) -> None:
         # The template names a newer etcd, so the new node must save a snapshot.
-        with SecureCluster("member", etcd="ETCD_35") as cluster:
+        with new_volume() as disk, SecureCluster("member", etcd="ETCD_35") as cluster:
             cloud, leaving = cluster.cloud, cluster.nodes.pop(0)
             for call in ("create-log-group", "create-log-stream --log-stream-name audit"):
-                cloud.aws_cli(f"aws logs {call} --log-group-name /etcd-aws/etcd")
+                for log in ("/etcd-aws/etcd", PSEUDO["KeptLog"]):
+                    cloud.aws_cli(f"aws logs {call} --log-group-name {log}")
             cloud.aws_cli(f"aws s3 mb s3://{PSEUDO['SnapshotBucket']}")
             cloud.disks = ROOTFS
             cloud.aws.ask(f"retire {leaving.instance}")
             (fresh,) = cluster.add_nodes(1)  # its commands have no AWS_ENDPOINT_URL: the user data must use the default endpoints
-            disk = self.attach_blank_disk(fresh)
+            fresh.run(*show_disk(fresh.root, disk))
             # At its low priority, this unit would get no CPU while other tests run.
             fresh.write("[Service]\nNice=0\n", QUICKER_FILE.format("etcd-aws-archive"))
             fresh.put(etcd_release(ETCD_OF_NEW_STACKS).archive, ETCD_ARCHIVE)
@@ -90,8 +69,9 @@ class UserDataTest(unittest.TestCase):
             self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack update continues
             self.assertRegex(fresh.run("cat", "/root/told"), f"StackName=etcd .*UniqueId={fresh.instance} .*Status=SUCCESS")
             wait_until(lambda: "ok" in cluster.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), "the load balancer sees a healthy member")
-            events = "aws logs get-log-events --log-group-name /etcd-aws/etcd --log-stream-name audit --query 'events[].message' --output text"
-            wait_until(lambda: f'"instance":"{fresh.instance}"' in cloud.aws_cli(events), "the audit lines are in CloudWatch Logs")
+            events = "aws logs get-log-events --log-stream-name audit --query 'events[].message' --output text"
+            wait_until(lambda: f'"instance":"{fresh.instance}"' in cloud.aws_cli(f"{events} --log-group-name {PSEUDO['KeptLog']}"), "the audit lines are copied")
+            self.assertIn(f'"instance":"{fresh.instance}"', cloud.aws_cli(f"{events} --log-group-name /etcd-aws/etcd"))
             cluster.await_healthy()
             wait_until(lambda: cluster.lifecycle(leaving) == "Terminating:Proceed", "the terminate hook is completed")
             leaving.destroy()
