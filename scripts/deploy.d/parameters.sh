@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# The part of deploy that knows the parameters of the template, the stack and the command line.
+# shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
+
+declare -A given=() existing=()
+
+definition_of() { # NAME: the lines of a parameter in the template
+    awk -v name="$1:" '/^[^ ]/ { inside = ($1 == "Parameters:") } /^  [^ ]/ { here = (inside && $1 == name) } here' "$template"
+}
+
+has_parameter() { [[ -n $(definition_of "$1") ]]; }              # NAME
+is_required() { [[ $(definition_of "$1") != *" Default: "* ]]; } # NAME
+
+# The effective value of a parameter: from the command line, else the stack, else the template's default.
+value() { # NAME
+    if [[ -n ${given[$1]+set} ]]; then
+        echo "${given[$1]}"
+    elif [[ -n ${existing[$1]+set} ]]; then
+        echo "${existing[$1]}"
+    else
+        definition_of "$1" | sed -n "s/^    Default: *//p" | tr -d "'\""
+    fi
+}
+
+read_existing() {
+    local key text parameters
+    parameters=$(aws cloudformation describe-stacks --stack-name "$stack" --output text \
+        --query 'Stacks[0].Parameters[].[ParameterKey, ParameterValue]')
+    while IFS=$'\t' read -r key text; do
+        if [[ -n $key ]]; then existing[$key]=$text; fi
+    done <<<"$parameters"
+}
+
+changes() { # NAME...: whether this run sets one of these parameters
+    local name
+    [[ $type == UPDATE ]] || return 0
+    for name in "$@"; do
+        if [[ -n ${given[$name]+set} ]]; then return; fi
+    done
+    return 1
+}
+
+parameter_options() { # keeps the other values of an existing stack
+    local key
+    for key in "${!given[@]}"; do
+        # JSON, because the shorthand syntax splits values at commas.
+        printf '%s\n' "{\"ParameterKey\":\"$key\",\"ParameterValue\":\"${given[$key]}\"}"
+    done
+    for key in "${!existing[@]}"; do
+        if [[ -z ${given[$key]+set} ]] && has_parameter "$key"; then
+            printf '%s\n' "{\"ParameterKey\":\"$key\",\"UsePreviousValue\":true}"
+        fi
+    done
+}
