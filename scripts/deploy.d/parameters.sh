@@ -14,9 +14,9 @@ is_required() { [[ $(definition_of "$1") != *" Default: "* ]]; } # NAME
 # The effective value of a parameter: from the command line, else the stack, else the template's default.
 value() { # NAME
     if [[ -n ${given[$1]+set} ]]; then
-        echo "${given[$1]}"
+        printf '%s\n' "${given[$1]}"
     elif [[ -n ${existing[$1]+set} ]]; then
-        echo "${existing[$1]}"
+        printf '%s\n' "${existing[$1]}"
     else
         definition_of "$1" | sed -n "s/^    Default: *//p" | tr -d "'\""
     fi
@@ -40,11 +40,29 @@ changes() { # NAME...: whether this run sets one of these parameters
     return 1
 }
 
+give() { # KEY=VALUE
+    [[ $1 =~ ^[A-Za-z0-9]+= ]] || fail 2 "--parameter requires KEY=VALUE, with only letters and digits in KEY"
+    given[${1%%=*}]=${1#*=}
+}
+
+json_string() { # TEXT
+    local at character
+    printf '"'
+    for ((at = 0; at < ${#1}; at++)); do
+        character=${1:at:1}
+        case $character in
+            [\\\"] | [[:cntrl:]]) printf '\\u%04x' "'$character" ;;
+            *) printf %s "$character" ;;
+        esac
+    done
+    printf '"'
+}
+
 parameter_options() { # keeps the other values of an existing stack
     local key
     for key in "${!given[@]}"; do
         # JSON, because the shorthand syntax splits values at commas.
-        printf '%s\n' "{\"ParameterKey\":\"$key\",\"ParameterValue\":\"${given[$key]}\"}"
+        printf '%s\n' "{\"ParameterKey\":\"$key\",\"ParameterValue\":$(json_string "${given[$key]}")}"
     done
     for key in "${!existing[@]}"; do
         if [[ -z ${given[$key]+set} ]] && has_parameter "$key"; then

@@ -12,8 +12,7 @@ parse_stack() {
         case $1 in
             --yes) yes=yes ;;
             --parameter)
-                [[ ${2:-} == *=* ]] || fail 2 "--parameter requires KEY=VALUE"
-                given[${2%%=*}]=${2#*=}
+                give "${2:-}"
                 shift
                 ;;
             --upload)
