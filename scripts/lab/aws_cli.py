@@ -7,6 +7,7 @@ Each start takes a second of CPU time to load code and AWS service models. This 
 
 import contextlib
 import ctypes
+import gc
 import io
 import json
 import os
@@ -28,15 +29,21 @@ with socket.socket(socket.AF_UNIX) as server, open("/proc/self/ns/net") as netwo
     sys.exit(int(server.recv(3) or 255))
 """
 PR_SET_PDEATHSIG = 1
+PRELOADED = (
+    "cloudformation describe-stacks", "autoscaling describe-tags", "cloudwatch list-metrics", "ec2 describe-instances", "iam list-roles",
+    "logs describe-log-groups", "s3api list-buckets", "ssm describe-parameters", "sts get-caller-identity",
+)  # fmt: skip
 
 
 def load() -> CLIDriver:
-    """Preloads the CLI with a call that fails because it has no credentials."""
+    """Preloads the CLI with calls that fail because they have no credentials."""
     no_files = {"AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull}
     os.environ.update(no_files, AWS_DEFAULT_REGION="us-east-1", AWS_EC2_METADATA_DISABLED="true")
     cli = create_clidriver()
     with contextlib.redirect_stderr(io.StringIO()):
-        cli.main(["cloudformation", "describe-stacks"])
+        for call in PRELOADED:
+            cli.main(call.split())
+    gc.freeze()  # otherwise each fork copies the models when it collects garbage
     return cli
 
 
