@@ -67,7 +67,7 @@ iam-policy snapshots --bucket bucket/a
 STAND_INS = {
     "bin/aws": """case "$*" in
         *busy*StackStatus*) echo UPDATE_IN_PROGRESS ;;
-        *StackStatus*) echo CREATE_COMPLETE ;;
+        *StackStatus*) echo UPDATE_COMPLETE ;;
         *change-set-create-complete*unchanged*) exit 255 ;;
         *StatusReason*) echo No updates are to be performed ;;
         *get-bucket-location*) echo None ;;

@@ -2,7 +2,7 @@
 # The part of deploy that creates or updates a stack through a change set.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
-upload="" bundle_file="" yes="" stack="" template="" type="" newest_image="" copy_etcd=""
+upload="" bundle_file="" yes="" stack="" template="" newest_image="" copy_etcd=""
 
 parse_stack() {
     (($# >= 2)) || fail 2 "stack requires a name and a template; see --help"
@@ -39,27 +39,16 @@ parse_stack() {
     [[ -z $bundle_file || -n $upload ]] || fail 2 "--bundle requires --upload"
 }
 
-stack_status() {
-    aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].StackStatus' --output text 2>/dev/null || echo NONE
-}
-
 deploy_stack() {
-    local change_set status parameters reason
+    local change_set parameters reason start
     template_option=(--template-body "file://$template")
-    status=$(stack_status)
-    case $status in
-        NONE | REVIEW_IN_PROGRESS) type=CREATE ;;
-        *_IN_PROGRESS) fail 1 "stack $stack is $status: wait for it" ;;
-        *)
-            type=UPDATE
-            read_existing
-            ;;
-    esac
+    choose_type
     choose_format
     choose_image
     get_etcd
     check_architecture
     upload_all
+    delete_failed_creation
     parameters=$(parameter_options | paste -sd, -)
     change_set=deploy-$(date -u +%Y%m%dT%H%M%SZ)
     aws cloudformation create-change-set --stack-name "$stack" --change-set-name "$change_set" --change-set-type "$type" \
@@ -84,24 +73,15 @@ deploy_stack() {
         fail 1 "refused: this change would delete the auto scaling group, and the cluster with its data. Is $template the template of this stack? The change set is $change_set"
     fi
     confirm || fail 1 "nothing was changed. The change set $change_set still exists"
-    aws cloudformation execute-change-set --stack-name "$stack" --change-set-name "$change_set"
-    echo "waiting for CloudFormation; the events of the stack show the progress"
-    await_stack "${type,,}" || fail 1 "stack $stack is $(stack_status). See its events"
+    # Before the creation, so that an interrupted command leaves no stack without it. It does not prevent a rollback.
     if [[ $type == CREATE ]]; then
         aws cloudformation update-termination-protection --stack-name "$stack" --enable-termination-protection >/dev/null
     fi
+    start=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query CreationTime --output text)
+    aws cloudformation execute-change-set --stack-name "$stack" --change-set-name "$change_set"
+    follow_stack "$start"
+    [[ $status == "${type}_COMPLETE" ]] || explain_failure
     aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].Outputs[].[OutputKey, OutputValue]' --output text
-}
-
-# Loops because the CLI's waiter times out after an hour.
-await_stack() { # create|update
-    until aws cloudformation wait "stack-$1-complete" --stack-name "$stack"; do
-        case $(stack_status) in
-            "${1^^}_COMPLETE") return ;;
-            *_IN_PROGRESS) ;;
-            *) return 1 ;;
-        esac
-    done
 }
 
 confirm() {

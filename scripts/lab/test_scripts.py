@@ -493,8 +493,7 @@ class StackTest(DirectoryTest):
         """Lets the CLI's waiter time out once while the stack is still changing."""
         self.answer_once(waiter, f"echo 'rm $answer; echo ANY_IN_PROGRESS; exit' >{self.answers}/describe-stacks; exit 255")
 
-    def test_aStackIsDeletedOnlyWhenItsNameWasTypedAndBothScriptsWaitLongerThanTheCli(self) -> None:
-        self.expire_waiter("stack-create-complete")
+    def test_aStackIsDeletedOnlyWhenItsNameWasTypedAndDestroyWaitsLongerThanTheCli(self) -> None:
         self.script("deploy", "stack", "try", self.template, "--yes")
         self.assertIn("nothing was deleted", self.script("destroy", "try", code=1, text="yes\n"))
         self.assertEqual("CREATE_COMPLETE", self.status())
@@ -502,7 +501,7 @@ class StackTest(DirectoryTest):
         self.assertIn("deleted try", self.script("destroy", "try", text="try\n"))
         self.assertEqual("DELETE_COMPLETE", self.status())
         self.assertIn("--stack-name try --no-enable-termination-protection", self.calls.read_text())
-        self.assertEqual(["create", "create", "delete", "delete"], re.findall(r"wait stack-(\w+)-complete", self.calls.read_text()))
+        self.assertEqual(["delete", "delete"], re.findall(r"wait stack-(\w+)-complete", self.calls.read_text()))
 
     def create_buckets(self) -> None:
         self.aws("s3api", "create-bucket", "--bucket", "elsewhere", "--create-bucket-configuration", "LocationConstraint=eu-west-1")
