@@ -2,7 +2,7 @@
 # The part of deploy that creates or updates a stack through a change set.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
-upload="" bundle_file="" yes="" stack="" template="" newest_image="" copy_etcd=""
+upload="" bundle_file="" yes="" stack="" template="" newest_image="" copy_etcd="" skip_quorum_check=""
 
 parse_stack() {
     (($# >= 2)) || fail 2 "stack requires a name and a template; see --help"
@@ -11,6 +11,7 @@ parse_stack() {
     while (($#)); do
         case $1 in
             --yes) yes=yes ;;
+            --skip-quorum-check) skip_quorum_check=yes ;;
             --parameter)
                 give "${2:-}"
                 shift
@@ -47,13 +48,14 @@ deploy_stack() {
     choose_image
     get_etcd
     check_architecture
+    check_quorum
     upload_all
     delete_failed_creation
     parameters=$(parameter_options | paste -sd, -)
     change_set=deploy-$(date -u +%Y%m%dT%H%M%SZ)
     aws cloudformation create-change-set --stack-name "$stack" --change-set-name "$change_set" --change-set-type "$type" \
         "${template_option[@]}" --parameters "[$parameters]" --capabilities CAPABILITY_IAM CAPABILITY_AUTO_EXPAND \
-        --tags "Key=etcd-aws:stack,Value=$stack" >/dev/null
+        --tags "Key=etcd-aws:stack,Value=$stack" >/dev/null || fail 1 "CloudFormation refused the change set, for the reason above"
     if ! aws cloudformation wait change-set-create-complete --stack-name "$stack" --change-set-name "$change_set"; then
         reason=$(aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --query StatusReason --output text)
         aws cloudformation delete-change-set --stack-name "$stack" --change-set-name "$change_set" || true

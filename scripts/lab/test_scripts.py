@@ -637,6 +637,7 @@ class StackTest(DirectoryTest):
         self.assertEqual(3, self.group()["DesiredCapacity"])
 
         os.symlink(SCRIPTS, f"{self.directory}/scripts")
+        (self.answers / "get-metric-statistics").write_text("echo 2026-12-17T12:00:00Z 1.0\nexit\n")  # the nodes see a leader
         for section, part, variables in (
             ("Grow or shrink", "ClusterSize=5", {}),
             ("Upgrade etcd", "scripts/deploy", {"ETCD_URL": "https://example.com/new.tar.gz", "ETCD_SHA256": new}),

@@ -165,7 +165,7 @@ class DeployTest(DirectoryTest):
     def deploy(self, name: str, *options: str | Path, code: int = 0, **given: str) -> str:
         self.calls.write_text("")
         parameters = [part for key, value in given.items() for part in ("--parameter", f"{key}={value}")]
-        return run(SCRIPTS / "deploy", "stack", name, self.template(ROOT, name), "--yes", *options, *parameters, code=code, **self.environment)
+        return run(SCRIPTS / "deploy", "stack", name, self.template(ROOT, name), "--yes", "--skip-quorum-check", *options, *parameters, code=code, **self.environment)
 
     def update(self, release: str, name: str, old: Rendering, *options: str | Path, **given: str) -> Rendering:
         """Updates a stack, and checks that CloudFormation would accept the values and replace nothing."""
