@@ -8,10 +8,11 @@ Metadata:
   AWS::CloudFormation::Interface:
     ParameterGroups:
       - Label: { default: Network }
-        Parameters: [NetworkName, VpcCidr]
+        Parameters: [NetworkName, VpcCidr, AvailabilityZones]
     ParameterLabels:
       NetworkName: { default: Network name }
       VpcCidr: { default: VPC address range }
+      AvailabilityZones: { default: Availability zones }
 
 Parameters:
   NetworkName:
@@ -26,6 +27,17 @@ Parameters:
     Description: The IPv4 address range of the VPC, a /16 CIDR block. Each subnet gets a /20 block of it.
     AllowedPattern: '(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})/16'
     ConstraintDescription: must be a /16 CIDR block.
+  AvailabilityZones:
+    Type: String
+    Default: ''
+    AllowedPattern: '([a-z0-9-]+,[a-z0-9-]+,[a-z0-9-]+)?'
+    Description: >-
+      Three availability zones, separated by commas. `scripts/deploy` chooses them for a new stack. If empty, the first three
+      zones that have a default subnet are used. Never change it: that replaces the subnets.
+    ConstraintDescription: must be three zones such as eu-west-1a,eu-west-1b,eu-west-1c, or empty.
+
+Conditions:
+  HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
 
 Resources:
   Vpc:
@@ -41,7 +53,7 @@ Resources:
     Type: AWS::EC2::Subnet
     Properties:
       VpcId: !Ref Vpc
-      AvailabilityZone: !Select [0, !GetAZs '']
+      AvailabilityZone: !Select [0, !If [HasZones, !Split [',', !Ref AvailabilityZones], !GetAZs '']]
       CidrBlock: !Select [0, !Cidr [!Ref VpcCidr, 4, 12]]
       MapPublicIpOnLaunch: false
       Tags:
@@ -50,7 +62,7 @@ Resources:
     Type: AWS::EC2::Subnet
     Properties:
       VpcId: !Ref Vpc
-      AvailabilityZone: !Select [1, !GetAZs '']
+      AvailabilityZone: !Select [1, !If [HasZones, !Split [',', !Ref AvailabilityZones], !GetAZs '']]
       CidrBlock: !Select [1, !Cidr [!Ref VpcCidr, 4, 12]]
       MapPublicIpOnLaunch: false
       Tags:
@@ -59,7 +71,7 @@ Resources:
     Type: AWS::EC2::Subnet
     Properties:
       VpcId: !Ref Vpc
-      AvailabilityZone: !Select [2, !GetAZs '']
+      AvailabilityZone: !Select [2, !If [HasZones, !Split [',', !Ref AvailabilityZones], !GetAZs '']]
       CidrBlock: !Select [2, !Cidr [!Ref VpcCidr, 4, 12]]
       MapPublicIpOnLaunch: false
       Tags:
@@ -68,7 +80,7 @@ Resources:
     Type: AWS::EC2::Subnet
     Properties:
       VpcId: !Ref Vpc
-      AvailabilityZone: !Select [0, !GetAZs '']
+      AvailabilityZone: !Select [0, !If [HasZones, !Split [',', !Ref AvailabilityZones], !GetAZs '']]
       CidrBlock: !Select [3, !Cidr [!Ref VpcCidr, 4, 12]]
       MapPublicIpOnLaunch: false
       Tags:

@@ -13,7 +13,7 @@ Metadata:
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: Network }
-        Parameters: [VpcCidr]
+        Parameters: [VpcCidr, AvailabilityZones]
       - Label: { default: Only for stacks from the templates of commit eee2aa00 }
         Parameters: [StackFormat, OperatingSystem]
     ParameterLabels:
@@ -28,6 +28,7 @@ Metadata:
       EtcdUrl: { default: etcd release }
       EtcdSha256: { default: SHA-256 of the etcd release }
       VpcCidr: { default: VPC address range }
+      AvailabilityZones: { default: Availability zones }
       StackFormat: { default: Stack format }
       OperatingSystem: { default: Operating system }
 
@@ -98,6 +99,14 @@ Parameters:
     AllowedPattern: '(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})/16'
     Description: The IPv4 address range of the VPC, a /16 CIDR block.
     ConstraintDescription: must be a /16 CIDR block.
+  AvailabilityZones:
+    Type: String
+    Default: ''
+    AllowedPattern: '([a-z0-9-]+,[a-z0-9-]+,[a-z0-9-]+)?'
+    Description: >-
+      Three availability zones, separated by commas. `scripts/deploy` chooses them for a new stack. If empty, the first three
+      zones that have a default subnet are used. Never change it: that replaces the subnets.
+    ConstraintDescription: must be three zones such as eu-west-1a,eu-west-1b,eu-west-1c, or empty.
 
   # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
   # the end of their sections, let an update keep what such a stack has.
@@ -133,6 +142,7 @@ Conditions:
   HasTls: !Not [!Condition IsFormat1]
   # An update without an upload keeps the old nested templates, which may not have these parameters.
   HasFormat: !Not [!Equals [!Ref StackFormat, '']]
+  HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
 
 Resources:
   Network:
@@ -144,6 +154,7 @@ Resources:
       Parameters:
         NetworkName: !Ref AWS::StackName
         VpcCidr: !Ref VpcCidr
+        AvailabilityZones: !If [HasZones, !Ref AvailabilityZones, !Ref 'AWS::NoValue']
   Peers:
     Type: AWS::CloudFormation::Stack
     Properties:

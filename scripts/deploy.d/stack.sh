@@ -45,6 +45,7 @@ deploy_stack() {
     template_option=(--template-body "file://$template")
     choose_type
     choose_format
+    choose_network
     choose_image
     get_etcd
     check_architecture
