@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
-  Everything you need to try etcd-aws, in one stack: a network (network.yaml), a cluster (etcd-peers.yaml), and a client
-  instance (etcd-proxy.yaml). Deploy it with `scripts/deploy stack`, which uploads the nested templates.
+  Everything that etcd-aws needs, in one stack: a network (network.yaml), a cluster (etcd-peers.yaml), and a client
+  instance (etcd-proxy.yaml). Deploy it with `scripts/deploy quickstart`, which uploads the nested templates.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -10,6 +10,18 @@ Metadata:
         Parameters: [ClusterSize, WithProxy]
       - Label: { default: Instances }
         Parameters: [Architecture, ImageId, InstanceType]
+      - Label: { default: Disks }
+        Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, VolumeKmsKeyArn, DataVolumesOnTermination]
+      - Label: { default: Backups }
+        Parameters: [Snapshots]
+      - Label: { default: TLS }
+        Parameters: [TlsKmsKeyArn]
+      - Label: { default: Access }
+        Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
+      - Label: { default: Load balancer and DNS }
+        Parameters: [LoadBalancer, HostedZoneId, DnsName]
+      - Label: { default: Alarms }
+        Parameters: [Alarms, AlarmTopicArn]
       - Label: { default: Software (verified with SHA-256) }
         Parameters: [TemplatesUrl, BundleUrl, BundleSha256, EtcdUrl, EtcdSha256]
       - Label: { default: Network }
@@ -22,6 +34,21 @@ Metadata:
       ImageId: { default: Image (AMI) }
       Architecture: { default: Architecture }
       InstanceType: { default: Instance type }
+      DataVolumeSize: { default: Data volume size (GiB) }
+      DatabaseQuota: { default: Database quota (GiB) }
+      DataVolumeIops: { default: Data volume IOPS }
+      VolumeKmsKeyArn: { default: KMS key for the volumes }
+      DataVolumesOnTermination: { default: Data volumes of terminated instances }
+      Snapshots: { default: Snapshots in S3 }
+      TlsKmsKeyArn: { default: KMS key for the secrets }
+      AdminAccess: { default: Operator access }
+      KeyName: { default: SSH key }
+      SshSecurityGroupId: { default: Source security group for SSH }
+      LoadBalancer: { default: Internal load balancer }
+      HostedZoneId: { default: Hosted zone }
+      DnsName: { default: DNS name }
+      Alarms: { default: CloudWatch alarms }
+      AlarmTopicArn: { default: SNS topic for alarms }
       TemplatesUrl: { default: URL of the nested templates }
       BundleUrl: { default: etcd-aws bundle }
       BundleSha256: { default: SHA-256 of the bundle }
@@ -62,6 +89,105 @@ Parameters:
     AllowedPattern: '([a-z0-9-]+\.[a-z0-9-]+)?'
     Description: The EC2 instance type of the members. If empty, t3.medium or t4g.medium is used.
     ConstraintDescription: must be an instance type such as m7g.large, or empty.
+  DataVolumeSize:
+    Type: Number
+    Default: 20
+    MinValue: 4
+    MaxValue: 1024
+    Description: >-
+      The size of the volume for /var/lib/etcd, in GiB. It should be at least four times DatabaseQuota, because it also holds
+      etcd's write-ahead log and old data that was set aside.
+  DatabaseQuota:
+    Type: Number
+    Default: 2
+    MinValue: 1
+    MaxValue: 8
+    Description: >-
+      The maximum size of etcd's database, in GiB. If one member reaches it, the whole cluster refuses writes. A change
+      replaces the instances one by one.
+  DataVolumeIops:
+    Type: Number
+    Default: 3000
+    MinValue: 3000
+    MaxValue: 16000
+    Description: >-
+      The I/O operations per second (IOPS) of the gp3 data volume. 3000 cost nothing extra. A higher value requires 1
+      GiB of volume size per 500 IOPS.
+  VolumeKmsKeyArn:
+    Type: String
+    Default: ''
+    AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
+    Description: >-
+      The KMS key that encrypts all volumes. If empty, the account's default key for EBS is used. If you use your own
+      key, allow the service-linked role of Auto Scaling to use it. Otherwise no instance starts.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
+  DataVolumesOnTermination:
+    Type: String
+    Default: delete
+    AllowedValues: [delete, keep]
+    Description: >-
+      If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the
+      volumes remain and cost money until you delete them, even after the stack is deleted.
+  Snapshots:
+    Type: String
+    Default: 'yes'
+    AllowedValues: ['no', 'yes']
+    Description: >-
+      Whether to save a snapshot of etcd's data every 30 minutes in a new S3 bucket. The bucket remains and costs money
+      until you delete it, even after the stack is deleted.
+  TlsKmsKeyArn:
+    Type: String
+    Default: ''
+    AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
+    Description: >-
+      The KMS key that encrypts the TLS secrets. If empty, the account's default key for Secrets Manager is used.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
+  AdminAccess:
+    Type: String
+    Default: session-manager
+    AllowedValues: [session-manager, ssh, none]
+    Description: How operators log in to an instance. session-manager requires no open inbound port.
+  KeyName:
+    Type: String
+    Default: ''
+    Description: The name of the EC2 key pair. Required if AdminAccess is ssh.
+  SshSecurityGroupId:
+    Type: String
+    Default: ''
+    AllowedPattern: '(sg-[0-9a-f]{8,17})?'
+    Description: The security group of the machines that may connect with SSH. Required if AdminAccess is ssh.
+    ConstraintDescription: must be the id of a security group, or empty.
+  LoadBalancer:
+    Type: String
+    Default: 'no'
+    AllowedValues: ['no', 'yes']
+    Description: >-
+      Whether to create an internal Network Load Balancer, for clients that cannot update their list of endpoints. Other
+      clients should connect to the members directly (see `scripts/endpoints`).
+  HostedZoneId:
+    Type: String
+    Default: ''
+    AllowedPattern: '(Z[A-Z0-9]{5,31})?'
+    Description: The private Route 53 hosted zone for DnsName.
+    ConstraintDescription: must be the id of a hosted zone, or empty.
+  DnsName:
+    Type: String
+    Default: ''
+    AllowedPattern: '([A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+)?'
+    Description: >-
+      An optional DNS name for the load balancer, such as etcd.example.internal. It must be in the hosted zone.
+    ConstraintDescription: must be a DNS name without a trailing dot, or empty.
+  Alarms:
+    Type: String
+    Default: 'yes'
+    AllowedValues: ['no', 'yes']
+    Description: Whether to create up to six CloudWatch alarms. Each node then sends up to six metrics every minute.
+  AlarmTopicArn:
+    Type: String
+    Default: ''
+    AllowedPattern: '(arn:[a-z-]+:sns:[a-z0-9-]+:\d{12}:[A-Za-z0-9_.-]+)?'
+    Description: The SNS topic that the alarms notify.
+    ConstraintDescription: must be the ARN of a topic, or empty.
   TemplatesUrl:
     Type: String
     AllowedPattern: 'https://[^\s?]+[^/]'
@@ -137,6 +263,9 @@ Rules:
 
 Conditions:
   HasProxy: !Equals [!Ref WithProxy, 'yes']
+  HasSessionManager: !Equals [!Ref AdminAccess, session-manager]
+  HasSnapshots: !Equals [!Ref Snapshots, 'yes']
+  HasLoadBalancer: !Equals [!Ref LoadBalancer, 'yes']
   # Format 1, whose quickstart has no TLS
   IsFormat1: !Equals [!Ref StackFormat, '1']
   HasTls: !Not [!Condition IsFormat1]
@@ -168,6 +297,21 @@ Resources:
         Architecture: !Ref Architecture
         ImageId: !Ref ImageId
         InstanceType: !Ref InstanceType
+        DataVolumeSize: !Ref DataVolumeSize
+        DatabaseQuota: !Ref DatabaseQuota
+        DataVolumeIops: !Ref DataVolumeIops
+        VolumeKmsKeyArn: !Ref VolumeKmsKeyArn
+        DataVolumesOnTermination: !Ref DataVolumesOnTermination
+        Snapshots: !Ref Snapshots
+        TlsKmsKeyArn: !Ref TlsKmsKeyArn
+        AdminAccess: !Ref AdminAccess
+        KeyName: !Ref KeyName
+        SshSecurityGroupId: !Ref SshSecurityGroupId
+        LoadBalancer: !Ref LoadBalancer
+        HostedZoneId: !Ref HostedZoneId
+        DnsName: !Ref DnsName
+        Alarms: !Ref Alarms
+        AlarmTopicArn: !Ref AlarmTopicArn
         BundleUrl: !Ref BundleUrl
         BundleSha256: !Ref BundleSha256
         EtcdUrl: !Ref EtcdUrl
@@ -187,6 +331,8 @@ Resources:
         PeersGroupName: !GetAtt Peers.Outputs.GroupName
         ClientSecurityGroupId: !GetAtt Peers.Outputs.ClientSecurityGroupId
         TlsClientSecretArn: !If [IsFormat1, '', !GetAtt Peers.Outputs.ClientSecretArn]
+        TlsKmsKeyArn: !Ref TlsKmsKeyArn
+        AdminAccess: !If [HasSessionManager, session-manager, none]
         VpcId: !GetAtt Network.Outputs.VpcId
         SubnetIds: !GetAtt Network.Outputs.SubnetIds
         Architecture: !Ref Architecture
@@ -216,3 +362,21 @@ Outputs:
   VpcId:
     Description: The VPC.
     Value: !GetAtt Network.Outputs.VpcId
+  SubnetIds:
+    Description: The three private subnets, separated by commas.
+    Value: !GetAtt Network.Outputs.SubnetIds
+  NodeRoleArn:
+    Description: The IAM role of the members.
+    Value: !GetAtt Peers.Outputs.NodeRoleArn
+  SnapshotLocation:
+    Condition: HasSnapshots
+    Description: The location of the snapshots.
+    Value: !GetAtt Peers.Outputs.SnapshotLocation
+  Endpoint:
+    Condition: HasLoadBalancer
+    Description: The endpoint of the load balancer.
+    Value: !GetAtt Peers.Outputs.Endpoint
+  ProxyGroupName:
+    Condition: HasProxy
+    Description: The auto scaling group of the client instance.
+    Value: !GetAtt Proxy.Outputs.GroupName

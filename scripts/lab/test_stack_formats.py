@@ -82,8 +82,12 @@ class TemplatesTest(unittest.TestCase):
 
     def test_theQuickstartOfFormat2WorksWithTheNestedTemplatesThatItHas(self) -> None:
         """An update without --upload keeps TemplatesUrl."""
-        old, new = (render("quickstart", root).of_type("AWS::CloudFormation::Stack") for root in (RELEASES[FORMAT_2], ROOT))
-        self.assertEqual(old, new)
+        old, new = (render("quickstart", root).resources for root in (RELEASES[FORMAT_2], ROOT))
+        self.assertEqual(old.keys(), new.keys())
+        for name in old:
+            before, after = (nested_stack(RELEASES[FORMAT_2], stacks[name]) for stacks in (old, new))
+            self.assertLessEqual(new[name]["Properties"]["Parameters"].keys(), before.template["Parameters"].keys())
+            self.assertEqual(before.values, after.values)
 
     def test_theRulesRefuseAnUpdateInTheConsoleThatKeepsOnlyTheOldValues(self) -> None:
         for name in ("etcd-peers", "etcd-proxy", "quickstart"):
