@@ -75,7 +75,7 @@ STAND_INS = {
     esac""",
     "bin/curl": 'while [[ $1 != -o ]]; do shift; done; cp java.tar.gz "$2"',
     "bin/sha256sum": f"""if (($#)); then exec {shutil.which("sha256sum")} "$@"; fi  # else: the download of Java, which is right
-        echo "$(sed -n 's/^ *\\[amd64\\]=//p' scripts/deploy)  -" """,
+        echo "$(sed -n 's/^ *\\[amd64\\]=//p; s/^readonly JAVA_SHA256_AMD64=//p' scripts/deploy)  -" """,
     "scripts/package": 'cp "$1" "$2"',
 }
 EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts/install", "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm")

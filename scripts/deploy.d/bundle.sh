@@ -2,6 +2,8 @@
 # The part of deploy that packs the bundle.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
+declare -rA JAVA_SHA256=([amd64]=$JAVA_SHA256_AMD64 [arm64]=$JAVA_SHA256_ARM64)
+
 bundle() { # FILE [OPTION VALUE]...
     local file=$1 jar="" packages="" java="" architecture=amd64
     shift
@@ -18,6 +20,7 @@ bundle() { # FILE [OPTION VALUE]...
     done
     [[ -n ${JAVA_SHA256[$architecture]:-} ]] || fail 2 "--architecture must be amd64 or arm64, not $architecture"
     [[ -z $jar || -z $packages ]] || fail 2 "--packages already contain a jar: leave out --jar or --packages"
+    if [[ -z $jar$packages ]] && is_release; then packages=$root/packages; fi
     mkdir "$work/etcd-aws"
     if [[ -n $packages ]]; then
         cp "$packages"/etcd-aws_*_all.deb "$packages"/etcd-aws-*.noarch.rpm "$work/etcd-aws/"

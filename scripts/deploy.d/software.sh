@@ -89,7 +89,7 @@ upload_archive() { # FILE NAME PARAMETER
 
 check_region() { # s3://BUCKET/…
     local bucket=${1#s3://} own host
-    own=${AWS_REGION:-${AWS_DEFAULT_REGION:-$(aws configure get region || true)}}
+    own=$(own_region)
     host=$(s3_endpoint "${bucket%%/*}")
     [[ $host == "s3.$own."* ]] || fail 1 "the bucket ${bucket%%/*} is at $host, and the stack in $own: a new node must not depend on another region"
 }

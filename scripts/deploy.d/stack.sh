@@ -40,16 +40,19 @@ parse_stack() {
     [[ -z $bundle_file || -n $upload ]] || fail 2 "--bundle requires --upload"
 }
 
-deploy_stack() {
-    local change_set parameters reason start
-    template_option=(--template-body "file://$template")
-    choose_type
+# Changes nothing.
+prepare_stack() {
     choose_format
     choose_network
     choose_image
     get_etcd
     check_architecture
     check_quorum
+}
+
+apply_stack() {
+    local change_set parameters reason start
+    template_option=(--template-body "file://$template")
     upload_all
     delete_failed_creation
     parameters=$(parameter_options | paste -sd, -)
@@ -69,6 +72,9 @@ deploy_stack() {
     echo "$type stack $stack:"
     aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --output table \
         --query 'Changes[].ResourceChange.{Action: Action, Resource: LogicalResourceId, Type: ResourceType, Replaces: Replacement}'
+    if [[ $type == UPDATE && -n $bundle_file && $(value BundleUrl) != "${existing[BundleUrl]:-}" ]]; then
+        echo "the bundle is new, so this update replaces the nodes one by one"
+    fi
     # Peers is the stack of the members in quickstart.yaml.
     if aws cloudformation describe-change-set --stack-name "$stack" --change-set-name "$change_set" --output text --query "Changes[].ResourceChange
         | [?ResourceType=='AWS::AutoScaling::AutoScalingGroup' || LogicalResourceId=='Peers'] | [?Replacement=='True' || Action=='Remove']" |
