@@ -2,7 +2,14 @@
 
 import unittest
 
-from test_released_stacks import KEY, RELEASES, REQUIRED, nested_stack, template_in, update_changes
+from test_released_stacks import (
+    KEY,
+    RELEASES,
+    REQUIRED,
+    nested_stack,
+    template_in,
+    update_changes,
+)
 from test_templates import ROOT, Rendering
 
 TOPIC = "arn:aws:sns:us-east-1:123456789012:topic"

@@ -9,16 +9,12 @@ import time
 from pathlib import Path
 from typing import Any
 
-import botocore.session
-
 from server import aws_cli_settings, listen, reset_moto, serve
-from stack_server import StackServer
-from support import ROOT, SCRIPTS, DirectoryTest, run, sha256, write
+from stack_server import MODELS, StackServer
+from support import PATIENCE_SECONDS, ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 
 AMD64_PROGRAM = b"\x7fELF".ljust(18, b"\0") + b"\x3e\0"
 (ETCD_VERSION,) = re.findall(r"(?m)^readonly ETCD_VERSION=(.*)$", (SCRIPTS / "deploy").read_text())
-SESSION = botocore.session.get_session()
-SESSION.set_credentials("test", "test")
 
 
 def pack_program(file: Path, name: str) -> Path:
@@ -53,7 +49,7 @@ class OperatorTest(DirectoryTest):
         self.java = pack_program(self.directory / "java.tar.gz", "jre/bin/java")
 
     def client(self, service: str) -> Any:
-        return SESSION.create_client(service, "us-east-1", endpoint_url=self.url)
+        return MODELS.create_client(service, "us-east-1", endpoint_url=self.url, aws_access_key_id="test", aws_secret_access_key="test")
 
     def buckets(self) -> list[str]:
         return [bucket["Name"] for bucket in self.client("s3").list_buckets()["Buckets"]]
@@ -66,6 +62,6 @@ class OperatorTest(DirectoryTest):
         """Runs `deploy stack etcd` with a template of this repository."""
         self.client("s3").create_bucket(Bucket="here")
         bundle = pack_program(self.directory / "bundle.tar.gz", "etcd-aws/java/bin/java")
-        upload: list[str | Path] = ["--upload", "s3://here/a", *([] if template == "network" else ["--bundle", bundle])]
-        command = [SCRIPTS / "deploy", "stack", "etcd", ROOT / f"cloudformation/{template}.yaml", *upload, "--yes", *options, *options_for(parameters)]
-        return run(*command, code=code, text="", timeout=120, **self.environment)
+        upload = ["--upload", "s3://here/a", *([] if template == "network" else ["--bundle", str(bundle)])]
+        command: list[str | Path] = [SCRIPTS / "deploy", "stack", "etcd", ROOT / f"cloudformation/{template}.yaml", *upload, "--yes", *options, *options_for(parameters)]
+        return run(*command, code=code, text="", timeout=PATIENCE_SECONDS, **self.environment)

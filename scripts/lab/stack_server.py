@@ -2,7 +2,7 @@
 
 moto's stacks never take time, nest or fail. This CloudFormation does, as its API reference and user guide describe it. It creates no
 resources: each stack reports the resources of its template. Answers are built from botocore's models, so they have only members that
-AWS has. moto serves S3, CloudWatch, CloudWatch Logs and STS.
+AWS has. moto serves S3, CloudWatch and CloudWatch Logs.
 """
 
 import base64
@@ -17,7 +17,7 @@ from typing import Any
 from urllib.parse import parse_qsl
 from xml.sax.saxutils import escape
 
-import botocore.session
+import botocore.session  # type: ignore[import-untyped]
 from botocore import xform_name
 from werkzeug import Request, Response
 
@@ -91,9 +91,9 @@ class StackServer:
         self.failure: Failure | None = None
         self.instances: list[Answer] = []
         self.consoles: dict[str, str] = {}
-        self.cluster_tags: dict[str, str] = {}
         self.zones = {f"us-east-1{letter}": "availability-zone" for letter in "abc"}
         self.zones_without_instance_type: set[str] = set()
+        self.caller = f"arn:aws:iam::{ACCOUNT}:user/someone"
         self.denied: list[str] = []  # patterns of actions
         self.calls: list[str] = []
         self.seconds = itertools.count()
@@ -109,7 +109,7 @@ class StackServer:
         service = service_of(request)
         if service == "ssm":
             return Response('{"Parameter": {"Value": "ami-12345678"}}')
-        if service not in ("cloudformation", "ec2", "autoscaling", "iam"):
+        if service not in ("cloudformation", "ec2", "autoscaling", "iam", "sts"):
             return MOTO
         form = dict(parse_qsl(request.get_data(as_text=True), keep_blank_values=True))
         action = form["Action"]
@@ -225,8 +225,10 @@ class StackServer:
         for name, definition in rendering.resources.items():
             if name not in stack.resources:
                 self.report(stack, {"LogicalResourceId": name, "PhysicalResourceId": "", "ResourceType": definition["Type"]}, "CREATE_IN_PROGRESS")
-                physical = stack.name if definition["Type"] == GROUP else f"{stack.name}-{name}-{len(self.stacks)}"
-                physical = self.add_stack(physical, "CREATE_IN_PROGRESS").id if definition["Type"] == STACK else physical.lower() if definition["Type"] == BUCKET else physical
+                physical = f"{stack.name}-{name}-{len(self.stacks)}"
+                if definition["Type"] == STACK:
+                    physical = self.add_stack(physical, "CREATE_IN_PROGRESS").id
+                physical = {GROUP: stack.name, BUCKET: physical.lower()}.get(definition["Type"], physical)
                 stack.resources[name] = {"LogicalResourceId": name, "PhysicalResourceId": physical, "ResourceType": definition["Type"]}
             resource = stack.resources[name]
             self.report(stack, resource, f"{kind}_IN_PROGRESS")
@@ -277,9 +279,8 @@ class StackServer:
         instances = [{"InstanceId": each["InstanceId"], "LifecycleState": each["LifecycleState"], "HealthStatus": "Healthy"} for each in members]
         return {"AutoScalingGroups": [{"AutoScalingGroupName": name, "Instances": instances}]}
 
-    def describe_tags(self, form: Form) -> Answer:
-        tag = self.cluster_tags.get(form["Filters.member.1.Values.member.1"])
-        return {"Tags": [{"Key": "etcd-aws:cluster-id", "Value": tag}] if tag else []}
+    def describe_tags(self, _: Form) -> Answer:
+        return {"Tags": []}
 
     def describe_instances(self, form: Form) -> Answer:
         """EC2 also lists instances that were terminated recently."""
@@ -300,6 +301,9 @@ class StackServer:
     def describe_instance_type_offerings(self, form: Form) -> Answer:
         offers = [{"InstanceType": "t3.medium", "Location": zone} for zone in self.zones if zone not in self.zones_without_instance_type]
         return {"InstanceTypeOfferings": filtered(offers, form, {"instance-type": "InstanceType"})}
+
+    def get_caller_identity(self, _: Form) -> Answer:
+        return {"Account": ACCOUNT, "Arn": self.caller}
 
     def get_role(self, form: Form) -> Answer:
         return {"Role": {"Arn": f"arn:aws:iam::{ACCOUNT}:role/path/{form['RoleName']}"}}

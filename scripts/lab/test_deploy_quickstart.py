@@ -50,6 +50,7 @@ class QuickstartTest(OperatorTest):
     def test_oneCommandLeadsToTheCommandThatWritesAKeyAndAgainToAnUpdate(self) -> None:
         said = self.quickstart()
         self.assertRegex(said, r"\d\d:\d\d:\d\d  etcd-Peers-2/Group  CREATE_COMPLETE\n")
+        self.assertNotIn("cannot", said)
         connect, put = said.splitlines()[-2:]
         (client,) = (each["InstanceId"] for each in self.aws.instances if "Proxy" in each["group"])
         self.assertEqual(f"  aws ssm start-session --region us-east-1 --target {client}", connect)
@@ -96,8 +97,7 @@ class QuickstartTest(OperatorTest):
         self.assertEqual([], self.buckets())
 
     def test_theMissingPermissionsOfARoleAreNamed(self) -> None:
-        identity = "123456789012 arn:aws:sts::123456789012:assumed-role/Developer/someone"
-        self.stub("aws", f'if [[ $1 == sts ]]; then echo {identity}; exit; fi\n{(self.directory / "aws").read_text()}')
+        self.aws.caller = "arn:aws:sts::123456789012:assumed-role/Developer/someone"
         self.aws.denied = ["iam:PassRole", "ec2:CreateNatGateway"]
         self.assertIn("assumed-role/Developer/someone: ec2:CreateNatGateway iam:PassRole. See", self.quickstart(code=1))
         self.assert_nothing_was_created()
