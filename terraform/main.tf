@@ -73,6 +73,7 @@ resource "aws_cloudformation_stack" "etcd" {
     update = "4h"
   }
 
+  # Has no effect once the module's block is removed or renamed. See "Protect the cluster" in README.md.
   lifecycle {
     prevent_destroy = true
   }
