@@ -34,9 +34,7 @@ class OperatorTest(DirectoryTest):
         super().setUp()
         reset_moto()
         self.aws = StackServer()
-        server = listen(self.aws.call)
-        self.url = serve(server)
-        self.addCleanup(server.shutdown)
+        self.url = serve(listen(self.aws.call))  # ends with the process, because a shutdown takes half a second
         self.calls = write(self.directory / "calls", "")
         self.environment = aws_cli_settings(self.url) | {"AWS_REGION": "", "AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.devnull}
         self.environment |= {"AWS_SHARED_CREDENTIALS_FILE": os.devnull, "PATH": f"{self.directory}:{os.environ['PATH']}"}
