@@ -13,7 +13,7 @@ Metadata:
       - Label: { default: Disks }
         Parameters: [DataVolumeSize, DatabaseQuota, DataVolumeIops, VolumeKmsKeyArn, DataVolumesOnTermination]
       - Label: { default: Backups }
-        Parameters: [Snapshots]
+        Parameters: [Snapshots, SnapshotKmsKey]
       - Label: { default: TLS }
         Parameters: [TlsKmsKeyArn]
       - Label: { default: Access }
@@ -40,6 +40,7 @@ Metadata:
       VolumeKmsKeyArn: { default: KMS key for the volumes }
       DataVolumesOnTermination: { default: Data volumes of terminated instances }
       Snapshots: { default: Snapshots in S3 }
+      SnapshotKmsKey: { default: KMS key for the snapshots }
       TlsKmsKeyArn: { default: KMS key for the secrets }
       AdminAccess: { default: Operator access }
       KeyName: { default: SSH key }
@@ -135,6 +136,14 @@ Parameters:
     Description: >-
       Whether to save a snapshot of etcd's data every 30 minutes in a new S3 bucket. The bucket remains and costs money
       until you delete it, even after the stack is deleted.
+  SnapshotKmsKey:
+    Type: String
+    Default: ''
+    AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
+    Description: >-
+      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, nodes cannot read the
+      snapshots of the old key unless its policy allows it.
+    ConstraintDescription: must be the ARN of a KMS key, or empty.
   TlsKmsKeyArn:
     Type: String
     Default: ''
@@ -271,6 +280,7 @@ Conditions:
   HasTls: !Not [!Condition IsFormat1]
   # An update without an upload keeps the old nested templates, which may not have these parameters.
   HasFormat: !Not [!Equals [!Ref StackFormat, '']]
+  HasSnapshotKey: !Not [!Equals [!Ref SnapshotKmsKey, '']]
   HasZones: !Not [!Equals [!Ref AvailabilityZones, '']]
 
 Resources:
@@ -303,6 +313,7 @@ Resources:
         VolumeKmsKeyArn: !Ref VolumeKmsKeyArn
         DataVolumesOnTermination: !Ref DataVolumesOnTermination
         Snapshots: !Ref Snapshots
+        SnapshotKmsKey: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !Ref 'AWS::NoValue']
         TlsKmsKeyArn: !Ref TlsKmsKeyArn
         AdminAccess: !Ref AdminAccess
         KeyName: !Ref KeyName

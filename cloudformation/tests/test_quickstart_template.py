@@ -17,7 +17,7 @@ TOPIC = "arn:aws:sns:us-east-1:123456789012:topic"
 FIXED = {"VpcId", "SubnetIds", "ClusterToken", "Tls", "TlsAuthoritySource", "TlsAuthority"}
 PRODUCTION = {
     "ClusterSize": "5", "InstanceType": "m7i.large", "DataVolumeSize": "100", "DatabaseQuota": "8", "DataVolumeIops": "6000",
-    "VolumeKmsKeyArn": KEY, "TlsKmsKeyArn": KEY, "DataVolumesOnTermination": "keep", "AlarmTopicArn": TOPIC,
+    "VolumeKmsKeyArn": KEY, "TlsKmsKeyArn": KEY, "SnapshotKmsKey": KEY, "DataVolumesOnTermination": "keep", "AlarmTopicArn": TOPIC,
     "LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal",
 }  # fmt: skip
 
