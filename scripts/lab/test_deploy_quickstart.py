@@ -72,6 +72,13 @@ class QuickstartTest(OperatorTest):
         self.assertIn(f"deleted the bucket {bucket}", run(self.release / "scripts/destroy", "etcd", text="etcd\n", **self.environment))
         self.assertEqual(("DELETE_COMPLETE", []), (stack.status, self.buckets()))
 
+    def test_destroyDeletesNothingIfItCannotLookForACluster(self) -> None:
+        stack = self.aws.add_stack("etcd", "CREATE_COMPLETE")
+        self.stub("aws", 'if [[ $* == *AutoScalingGroup* ]]; then echo "Rate exceeded" >&2; exit 254; fi')
+        said = run(self.release / "scripts/destroy", "etcd", code=1, text="etcd\n", **self.environment)
+        self.assertIn("cannot tell whether the stack etcd has a cluster", said)
+        self.assertEqual("CREATE_COMPLETE", stack.status)
+
     def test_aFailedCreationLeavesNoBucketAndTheSameCommandThenWorks(self) -> None:
         self.aws.failure = Failure("Network/NatAddress", "The maximum number of addresses has been reached.")
         said = self.quickstart("--parameter", "WithProxy=no", code=1)
