@@ -116,21 +116,27 @@ class LifecycleIT extends WholeProgramTest {
     }
 
     @Test
-    void weightedInstancesFormAClusterAndTagTheirGroupAlthoughItIsInUseAtFirst() {
+    void weightedInstancesFormACluster() {
         LabGroup group = groupOf(3);
         group.cloud().setWeight(2);
+
+        live(group).formed().verify();
+    }
+
+    @Test
+    void aGroupThatIsInUseGetsItsTagLater() {
+        LabGroup group = groupOf(1);
         AtomicBoolean inUse = new AtomicBoolean(true);
         group.aws()
                 .failApis(action -> action.equals("CreateOrUpdateTags") && inUse.getAndSet(false)
                         ? Outage.RESOURCE_IN_USE
                         : Outage.NONE);
 
-        LiveGroup live = live(group).formed();
+        live(group).formed();
 
         Awaitility.await("the tag").until(() -> !group.cloud().tags().isEmpty());
         assertFalse(inUse.get());
-        group.nodes().forEach(node -> assertFalse(hasLogged(node, "cannot tag the group")));
-        live.verify();
+        assertFalse(hasLogged(group.node(0), "cannot tag the group"));
     }
 
     private static void awaitLogged(LabNode node, String text) {

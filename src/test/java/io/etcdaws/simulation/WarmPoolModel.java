@@ -40,6 +40,7 @@ record WarmPoolModel(Simulation world) {
         ready.ifPresent(machine -> {
             machine.inGroup = true;
             machine.target = "InService";
+            machine.atRisk = false; // It starts on other hardware.
             world.aws.resume(machine);
         });
         return ready.isPresent();
