@@ -159,6 +159,7 @@ record SettingsLoader(SettingsReader reader) {
                 scheme("etcd.client-scheme"),
                 scheme("etcd.peer-scheme"),
                 reader.port("etcd.client-port"),
+                reader.optionalText("etcd.client-http-port").map(given -> reader.port("etcd.client-http-port")),
                 reader.port("etcd.peer-port"),
                 reader.choice("etcd.api", EtcdSettings.ApiChoice.class),
                 reader.readableFile("etcd.tls.ca-file"),
@@ -172,6 +173,9 @@ record SettingsLoader(SettingsReader reader) {
                 reader.duration("etcd.change-timeout"));
         if (etcd.clientPort() == etcd.peerPort()) {
             throw reader.invalid("etcd.peer-port", "another port than etcd.client-port");
+        }
+        if (etcd.clientHttpPort().equals(Optional.of(etcd.peerPort()))) {
+            throw reader.invalid("etcd.client-http-port", "another port than etcd.peer-port");
         }
         requireTlsWhereItIsSetUp(etcd);
         return etcd;

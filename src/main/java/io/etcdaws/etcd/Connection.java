@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -45,6 +46,12 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     private static final long LARGEST_BODY_BYTES = 1024 * 1024;
     static final Duration LONGER_THAN_ANY_DEADLINE = Duration.ofMinutes(5);
+
+    private static final String START_OF_DUMP = "start of response: [";
+
+    /** The first frame of a gRPC server: a length, the type 4, no flags, and stream 0. */
+    private static final Pattern HTTP2_SETTINGS =
+            Pattern.compile(Pattern.quote(START_OF_DUMP) + "00 00 .. 04( +00){5}");
 
     private record Asked(String label, CompletableFuture<HttpReply> reply) {}
 
@@ -179,18 +186,26 @@ final class Connection {
                     || cause instanceof EntityStreamException
                     || cause instanceof IllegalResponseException
                     || cause instanceof ParsingException) {
-                return new EtcdException(Kind.GARBLED, label + ": unexpected answer (" + message + ")");
+                return new EtcdException(Kind.GARBLED, label + ": " + describeGarbage(message));
             }
         }
         boolean connecting = failure instanceof StreamTcpException
                 && String.valueOf(failure.getMessage()).startsWith("Tcp command [Connect(");
         String likely = baseUrl.startsWith("https:")
-                ? "etcd is stopping, does not use TLS, or requires a client certificate"
-                : "etcd is stopping, or requires TLS";
+                ? "etcd is stopping, does not use TLS, requires a client certificate, or serves only gRPC there"
+                : "etcd is stopping, requires TLS, or serves only gRPC there";
         return connecting
                 ? new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + failure.getMessage() + ")")
                 : new EtcdException(
                         Kind.BROKEN, label + ": the connection was closed without an answer (" + likely + ")");
+    }
+
+    /** Pekko's message about another protocol ends with the first bytes of the answer, in hexadecimal. */
+    private static String describeGarbage(String message) {
+        if (HTTP2_SETTINGS.matcher(message).find()) {
+            return "this port serves only gRPC. If etcd runs with --listen-client-http-urls, set etcd.client-http-port to that port";
+        }
+        return message.contains(START_OF_DUMP) ? "the answer is not HTTP" : "unexpected answer (" + message + ")";
     }
 
     /** The last cause is the clearest: {@code No subject alternative names matching IP address …}. */

@@ -11,6 +11,7 @@ public record EtcdSettings(
         String clientScheme,
         String peerScheme,
         int clientPort,
+        Optional<Integer> clientHttpPort,
         int peerPort,
         ApiChoice api,
         Optional<Path> caFile,
@@ -34,6 +35,13 @@ public record EtcdSettings(
                 address,
                 clientScheme + "://" + address.inUrl() + ":" + clientPort,
                 peerScheme + "://" + address.inUrl() + ":" + peerPort);
+    }
+
+    /** Where a member answers HTTP. Members advertise their client port, even if it serves only gRPC. */
+    String httpUrlOf(Endpoint member) {
+        return clientHttpPort
+                .map(port -> member.clientUrl().replaceFirst(":" + clientPort + "$", ":" + port))
+                .orElse(member.clientUrl());
     }
 
     public boolean usesTls() {

@@ -168,7 +168,7 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     public CompletionStage<MemberMetrics> metrics(Endpoint of) {
-        return ask(settings.changeTimeout(), it -> it.get(of.clientUrl(), "/metrics", MemberMetrics::of));
+        return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
     }
 
     @Override
@@ -224,6 +224,6 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     private ClientPort clientPort(Conversation conversation, Endpoint at) {
-        return new ClientPort(conversation, at.clientUrl(), settings.api());
+        return new ClientPort(conversation, settings.httpUrlOf(at), settings.api());
     }
 }

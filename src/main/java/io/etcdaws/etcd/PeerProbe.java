@@ -104,20 +104,21 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
             String detail = why.detail() + "; its peer port reports cluster version " + info.clusterVersion()
                     + " of cluster " + info.cluster();
             if (isDecisive()) {
-                return stalledOrRejected(detail);
+                return stalledOrRejected(detail, !info.forming());
             }
             if (info.forming()) {
                 return new Forming(info.cluster(), info.members());
             }
             return why.kind() == Kind.TIMED_OUT
                     ? new HoldsData(info.cluster(), info.members(), info.clusterVersion())
-                    : new Rejected(detail + ". etcd runs there, but its client port cannot be reached from this node");
+                    : new Rejected(
+                            detail + ". etcd runs there, but its client port cannot be reached from this node", true);
         }
 
         PeerState with(EtcdException ofPeerPort) {
             String detail = why.detail() + "; " + ofPeerPort.detail();
             if (isDecisive()) {
-                return stalledOrRejected(detail);
+                return stalledOrRejected(detail, false);
             }
             if (why.kind() == Kind.CONNECTION_REFUSED && ofPeerPort.kind() == Kind.CONNECTION_REFUSED) {
                 return new NotServing();
@@ -130,10 +131,10 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
             return beganToAnswer || !NO_ANSWER.contains(why.kind());
         }
 
-        private PeerState stalledOrRejected(String detail) {
+        private PeerState stalledOrRejected(String detail, boolean runs) {
             boolean stalled =
                     NO_ANSWER.contains(why.kind()) || why.kind() == Kind.BROKEN || why.kind() == Kind.UNDECIDED;
-            return beganToAnswer && stalled ? new Silent(detail) : new Rejected(detail);
+            return beganToAnswer && stalled ? new Silent(detail, runs) : new Rejected(detail, runs);
         }
     }
 }

@@ -34,6 +34,11 @@ public sealed interface PeerState {
         return false;
     }
 
+    /** Whether its peer port reports a member with data, although its client port gives no usable answer. */
+    default boolean runsUnreadably() {
+        return false;
+    }
+
     /** A member with data. */
     sealed interface MemberWithData extends PeerState {
         /** The cluster version, or {@code not_decided} before the first quorum. */
@@ -195,9 +200,13 @@ public sealed interface PeerState {
     }
 
     /** No answer or no connection within the timeout. The detail says what was tried. */
-    record Silent(String detail) implements PeerState {
+    record Silent(String detail, boolean runsUnreadably) implements PeerState {
         /** For peers that were not probed. */
         static final Silent NOT_ASKED = new Silent("not asked");
+
+        public Silent(String detail) {
+            this(detail, false);
+        }
 
         @Override
         public String summary() {
@@ -211,7 +220,11 @@ public sealed interface PeerState {
     }
 
     /** Something answers but does not accept requests: TLS, login, an HTTP error, or a disabled API. */
-    record Rejected(String detail) implements PeerState {
+    record Rejected(String detail, boolean runsUnreadably) implements PeerState {
+        public Rejected(String detail) {
+            this(detail, false);
+        }
+
         @Override
         public String summary() {
             return "gives no usable answer";

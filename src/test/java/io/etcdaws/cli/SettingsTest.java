@@ -54,6 +54,7 @@ final class SettingsTest {
                                           |                       | policy.peerScheme              | http -> https
             etcd.client-port              | 4001                  | etcd.clientPort                | 2379 -> 4001
                                           |                       | peersFile.clientPort           | 2379 -> 4001
+            etcd.client-http-port         | 4002                  | etcd.clientHttpPort            | none -> 4002
             etcd.peer-port                | 7001                  | etcd.peerPort                  | 2380 -> 7001
                                           |                       | policy.peerPort                | 2380 -> 7001
             etcd.api                      | v2                    | etcd.api                       | AUTO -> V2

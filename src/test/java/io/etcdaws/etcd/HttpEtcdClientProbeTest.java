@@ -355,6 +355,29 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         }
     }
 
+    /** The bytes are those of etcd 3.5.16 and 3.6.17 with --listen-client-http-urls. */
+    @Test
+    void aClientPortThatServesOnlyGrpcIsNamedAndItsPeerPortProvesThatEtcdRuns() {
+        clientPort.on("GET /version", raw("\0\0\6\4\0\0\0\0\0\0\5\0\0@\0"));
+        assertFalse(probe().runsUnreadably());
+        peerPort(peerPort, "3.5.0");
+        assertTrue(probe().runsUnreadably());
+        assertFalse(assertRejected(probe(), "this port serves only gRPC", "etcd.client-http-port")
+                .contains("00 00"));
+
+        clientPort.on("GET /version", raw("SSH-2.0-OpenSSH_9.2p1\r\n\r\n"));
+        assertRejected(probe(), "/version: the answer is not HTTP;");
+    }
+
+    @Test
+    void asksTheHttpPortInPlaceOfTheAdvertisedClientPort() {
+        int advertised = ScriptedServer.refusingPort();
+        settings.set("clientPort", advertised).set("clientHttpPort", Optional.of(clientPort.port()));
+        clientPort.on("GET /version", text(500, "at the HTTP port"));
+        assertRejected(
+                await(newClient().probe(at(advertised, peerPort.port()), SettingsBuilder.TIMEOUT)), "at the HTTP port");
+    }
+
     @Test
     void anEndlessBodyIsCutOff() {
         clientPort.on("GET /version", text(200, "x".repeat(3_000_000)));
