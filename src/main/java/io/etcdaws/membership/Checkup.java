@@ -153,6 +153,8 @@ public final class Checkup {
                                 "nodes",
                                 instance.id() + " has no connection to " + other,
                                 "open port 2380 between the two, in both directions"));
+            } else if (state.runsUnreadably()) {
+                fail("nodes", instance.id() + " " + state.describe(), UnreadableMembers.FIX);
             } else {
                 fail(
                         "nodes",
@@ -164,10 +166,14 @@ public final class Checkup {
         }
         end("nodes", "etcd on each node answers this one, and is connected to the others");
         if (ClusterFinder.find(seen).kind() == FoundClusters.Kind.NOTHING) {
-            fail(
-                    "cluster",
-                    "no member of a cluster answers",
-                    "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest");
+            UnreadableMembers.in(seen)
+                    .ifPresentOrElse(
+                            running -> fail(
+                                    "cluster", "etcd runs, but this node cannot read its state", UnreadableMembers.FIX),
+                            () -> fail(
+                                    "cluster",
+                                    "no member of a cluster answers",
+                                    "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest"));
         }
         end("cluster", "it has quorum");
         checkVersions();

@@ -184,6 +184,11 @@ public final class Decider {
     }
 
     private Decision waitForMissingMembers(ClusterView view) {
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+                .filter(it -> it.mayBeQuorumOf(view.voters().size()));
+        if (running.isPresent()) {
+            return running.get().await(Rule.WAIT_FOR_QUORUM);
+        }
         boolean unseenData = listed.isPresent() && observation.dataDirectory().isUnknown();
         String fix =
                 "start etcd on the missing members. If they are gone for good, run on one node: etcd-aws snapshot restore latest"

@@ -178,6 +178,10 @@ record Forming(Observation observation, Policy policy) {
     }
 
     private Decision awaitMember(String cluster, String evidence) {
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation);
+        if (running.isPresent()) {
+            return running.get().await(RULE);
+        }
         String repair =
                 "start a node that has the cluster's data, or restore a snapshot. To give up the data, run on one node:"
                         + " etcd-aws --once --force-new-cluster " + cluster;
@@ -220,7 +224,8 @@ record Forming(Observation observation, Policy policy) {
         if (rejecting.isEmpty()) {
             return Optional.of(Wait.forOthers("a clear answer: " + String.join("; ", evidence), reason));
         }
-        String fix = "correct etcd.tls.*, etcd.client-scheme, etcd.username or etcd.api here, or etcd there";
+        String fix =
+                "correct etcd.tls.*, etcd.client-scheme, etcd.client-http-port, etcd.username or etcd.api here, or etcd there";
         return Optional.of(Wait.untilSafe("a readable answer: " + String.join("; ", evidence), fix, reason));
     }
 

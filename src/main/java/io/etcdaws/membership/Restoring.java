@@ -158,6 +158,11 @@ public final class Restoring {
                     "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
                     "the group's cluster serves with quorum"));
         }
+        Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
+                .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));
+        if (running.isPresent()) {
+            return Optional.of(refuse(UnreadableMembers.FIX, running.get().why()));
+        }
         List<String> unclear = observation
                 .otherInstances()
                 .filter(instance -> instance.state() == InstanceState.RUNNING)

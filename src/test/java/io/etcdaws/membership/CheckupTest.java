@@ -87,6 +87,15 @@ class CheckupTest {
     }
 
     @Test
+    void advisesToKeepAClusterWhosePeerPortsAnswer() {
+        assertEquals(
+                List.of("nodes: keep the cluster, and", "cluster: keep the cluster, and"),
+                failing(scene().peers("a unreadable, b unreadable, c unreadable")).stream()
+                        .distinct()
+                        .toList());
+    }
+
+    @Test
     void findsWhatIsWrongInTheGroupAndTheCluster() {
         assertFails(scene().desired(4), "group: wait until AWS has");
         assertFails(scene().peer("c", "silent"), "nodes: open ports 2379 and");

@@ -31,7 +31,7 @@ final class Scene {
     static final MemberId LEADER_ELSEWHERE = new MemberId(0xeeee);
 
     private static final Set<String> STATES =
-            Set.of("serving", "holds-data", "forming", "not-serving", "silent", "rejected");
+            Set.of("serving", "holds-data", "forming", "not-serving", "silent", "rejected", "unreadable");
 
     private final Node self;
     private final List<Instance> instances = new ArrayList<>();
@@ -344,6 +344,7 @@ final class Scene {
             case "not-serving" -> new NotServing();
             case "silent" -> new Silent("no answer within 2 s");
             case "rejected" -> new Rejected("certificate required");
+            case "unreadable" -> new Rejected("this port serves only gRPC", true);
             case "holds-data" ->
                 new HoldsData(
                         clusterOf(words),
