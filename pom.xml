@@ -169,7 +169,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The credentials chain loads these at run time. Profile roles and web identities require STS. -->
+    <!-- The credentials chain loads this at run time, for profile roles and web identities. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
@@ -184,11 +184,6 @@
           <artifactId>apache5-client</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.typesafe</groupId>

@@ -52,7 +52,6 @@
 
 # Services.
 -keep class ch.qos.logback.classic.spi.LogbackServiceProvider
--keep class software.amazon.awssdk.http.urlconnection.UrlConnectionSdkHttpService
 -keep class software.amazon.awssdk.thirdparty.jackson.core.JsonFactory
 
 # The credentials chain looks for these, for the roles of profiles and web identities.

@@ -78,7 +78,7 @@ public final class ScriptedServer implements AutoCloseable {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final CountDownLatch hungUp = new CountDownLatch(1);
-    private volatile Answer otherwise = text(404, "404 page not found\n");
+    private volatile Function<Request, Answer> otherwise = request -> text(404, "404 page not found\n");
 
     private ScriptedServer(ServerSocket socket) {
         this.socket = socket;
@@ -97,6 +97,16 @@ public final class ScriptedServer implements AutoCloseable {
         // Must be set before the first accept, which copies the socket's settings.
         ((SSLServerSocket) socket).setNeedClientAuth(true);
         return new ScriptedServer(socket);
+    }
+
+    /** Listens at 127.0.0.1, and requires no client certificate. */
+    public static ScriptedServer tls(SSLContext context) {
+        return new ScriptedServer(listen(context.getServerSocketFactory(), 1));
+    }
+
+    /** Listens at ::1. */
+    public static ScriptedServer ipv6() throws IOException {
+        return new ScriptedServer(new ServerSocket(0, 50, InetAddress.getAllByName("::1")[0]));
     }
 
     private static ServerSocket listen(ServerSocketFactory factory, int lastOctet) {
@@ -160,6 +170,10 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Sets the answer to all other requests. */
     public ScriptedServer otherwise(Answer answer) {
+        return otherwise(request -> answer);
+    }
+
+    public ScriptedServer otherwise(Function<Request, Answer> answer) {
         otherwise = answer;
         return this;
     }
@@ -241,7 +255,7 @@ public final class ScriptedServer implements AutoCloseable {
     private Answer answer(Request request) {
         requests.add(request);
         String path = request.method() + " " + request.target().replaceFirst("\\?.*", "");
-        return script.getOrDefault(path, any -> otherwise).apply(request);
+        return script.getOrDefault(path, otherwise).apply(request);
     }
 
     private void awaitHangUp(InputStream in) {

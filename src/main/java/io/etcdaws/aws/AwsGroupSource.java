@@ -33,7 +33,7 @@ public final class AwsGroupSource implements GroupSource {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
         Duration timeout = settings.callTimeout();
         this.settings = settings;
-        this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, timeout, timeout), blocking);
+        this.transport = CompletableFuture.supplyAsync(() -> new SdkTransport(system, settings, timeout), blocking);
         this.autoScaling = new AwsService<>(
                 region -> transport.join().configure(AutoScalingAsyncClient.builder(), region), blocking, listener);
         this.ec2 = new AwsService<>(

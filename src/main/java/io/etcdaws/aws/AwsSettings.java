@@ -28,7 +28,11 @@ public record AwsSettings(
         int maxAttempts,
         Duration backoffBase,
         Duration backoffMax,
-        Duration scanMaxAge) {
+        Duration scanMaxAge,
+        Network network) {
+    public static final URI METADATA_OVER_IPV4 = URI.create("http://169.254.169.254");
+    public static final URI METADATA_OVER_IPV6 = URI.create("http://[fd00:ec2::254]");
+
     /** Which of an instance's addresses etcd is reached at. */
     public enum IpFamily {
         /** IPv4 where the instance has such an address, else IPv6. */

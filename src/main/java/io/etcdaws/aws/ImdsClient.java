@@ -67,7 +67,7 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     public static ImdsClient create(ActorSystem<?> system, AwsSettings settings) {
-        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout()));
+        return new ImdsClient(settings, new PooledHttp(system, settings.metadataTimeout(), Network.DIRECT));
     }
 
     @Override

@@ -7,10 +7,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.identity.spi.IdentityProvider;
 import software.amazon.awssdk.identity.spi.ResolveIdentityRequest;
+import software.amazon.awssdk.profiles.ProfileFile;
 
 /** Finds credentials with the AWS SDK's default chain, on the dispatcher for blocking work. */
 final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdentity> {
@@ -18,13 +21,25 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
 
     private final Executor blocking;
     private final Duration timeout;
+    private final PekkoSdkHttpClient sts;
+    private final DefaultCredentialsProvider chain;
+    private @Nullable CompletableFuture<AwsCredentialsIdentity> search;
 
-    private final DefaultCredentialsProvider chain =
-            DefaultCredentialsProvider.builder().build();
-
-    OffloadedCredentials(ActorSystem<?> system, Duration timeout) {
+    OffloadedCredentials(ActorSystem<?> system, AwsSettings settings) {
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        this.timeout = timeout;
+        this.timeout = settings.callTimeout();
+        this.sts = PekkoSdkHttpClient.create(system, timeout, settings.network());
+        // By default, the chain reads the files once. An agent may write new credentials to them before the old ones
+        // expire.
+        this.chain = DefaultCredentialsProvider.builder()
+                .profileFile(ProfileFile::defaultProfileFile)
+                .build();
+        if (!settings.metadataEndpoint().equals(AwsSettings.METADATA_OVER_IPV4)) {
+            // The chain does not know our configuration, and has no argument for this.
+            System.setProperty(
+                    SdkSystemSetting.AWS_EC2_METADATA_SERVICE_ENDPOINT.property(),
+                    settings.metadataEndpoint().toString());
+        }
     }
 
     @Override
@@ -32,9 +47,18 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
         return AwsCredentialsIdentity.class;
     }
 
+    /** Simultaneous calls share one search. Otherwise they could block all threads, while STS needs one to look up its name. */
     @Override
-    public CompletableFuture<AwsCredentialsIdentity> resolveIdentity(ResolveIdentityRequest request) {
-        return CompletableFuture.<AwsCredentialsIdentity>supplyAsync(chain::resolveCredentials, blocking)
+    public synchronized CompletableFuture<AwsCredentialsIdentity> resolveIdentity(ResolveIdentityRequest request) {
+        if (search == null || search.isDone()) {
+            search = startSearch();
+        }
+        return search.copy();
+    }
+
+    private CompletableFuture<AwsCredentialsIdentity> startSearch() {
+        return CompletableFuture.<AwsCredentialsIdentity>supplyAsync(
+                        () -> StsHttpService.using(sts, chain::resolveCredentials), blocking)
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     Throwable cause = AwsFailure.causeOf(failure);

@@ -1,5 +1,8 @@
 package io.etcdaws.aws;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -22,6 +26,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import software.amazon.awssdk.core.async.SdkPublisher;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpFullResponse;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -45,14 +53,15 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
         this.http = http;
     }
 
-    public static PekkoSdkHttpClient create(ActorSystem<?> system, Duration timeout) {
-        return new PekkoSdkHttpClient(new PooledHttp(system, timeout));
+    public static PekkoSdkHttpClient create(ActorSystem<?> system, Duration timeout, Network network) {
+        return new PekkoSdkHttpClient(new PooledHttp(system, timeout, network));
     }
 
-    /** Failures are {@link java.io.IOException}s that name the server. */
+    /** Failures are {@link IOException}s that name the server. */
     @Override
     public CompletableFuture<Void> execute(AsyncExecuteRequest execution) {
-        HttpRequest request = toPekko(execution.request(), execution.requestContentPublisher());
+        HttpRequest request =
+                toPekko(execution.request(), entity(execution.request(), execution.requestContentPublisher()));
         SdkAsyncHttpResponseHandler handler = execution.responseHandler();
         return http.send(request, Integer.MAX_VALUE)
                 .thenAccept(response -> {
@@ -67,7 +76,27 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
                 .toCompletableFuture();
     }
 
-    private static HttpRequest toPekko(SdkHttpRequest request, SdkHttpContentPublisher body) {
+    /** The same for a blocking client of the SDK, with a small request. */
+    HttpExecuteResponse executeAndWait(HttpExecuteRequest execution) throws IOException {
+        try (InputStream content = execution
+                .contentStreamProvider()
+                .map(ContentStreamProvider::newStream)
+                .orElseGet(InputStream::nullInputStream)) {
+            RequestEntity body = HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, content.readAllBytes());
+            PooledHttp.Response response = http.send(toPekko(execution.httpRequest(), body), Integer.MAX_VALUE)
+                    .toCompletableFuture()
+                    .join();
+            return HttpExecuteResponse.builder()
+                    .response(toSdk(response.head()))
+                    .responseBody(AbortableInputStream.create(
+                            new ByteArrayInputStream(response.body().toArray())))
+                    .build();
+        } catch (CompletionException e) {
+            throw new IOException(AwsFailure.causeOf(e).getMessage(), e);
+        }
+    }
+
+    private static HttpRequest toPekko(SdkHttpRequest request, RequestEntity body) {
         String authority = request.getUri().getRawAuthority();
         String path = request.encodedPath().isEmpty() ? "/" : request.encodedPath();
         String query = request.encodedQueryParameters().map(text -> "?" + text).orElse("");
@@ -81,7 +110,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
         return HttpRequest.create(request.protocol() + "://" + authority + "/")
                 .withMethod(HttpMethods.lookup(request.method().name()).orElseThrow())
                 .withHeaders(headers)
-                .withEntity(entity(request, body));
+                .withEntity(body);
     }
 
     private static HttpHeader header(String name, String value) {

@@ -1,15 +1,16 @@
 package io.etcdaws.aws;
 
+import io.etcdaws.aws.Connector.Route;
+import io.etcdaws.membership.Address;
+import java.io.IOException;
 import java.net.URI;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
@@ -18,6 +19,9 @@ import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Uri;
+import org.apache.pekko.http.javadsl.model.headers.ProxyAuthorization;
+import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.javadsl.settings.ConnectionPoolSettings;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -30,12 +34,17 @@ final class PooledHttp {
 
     private static final Logger TIMES = LoggerFactory.getLogger(PooledHttp.class);
 
+    private static final int PROXY_WANTS_LOGIN = 407;
+
     private final ActorSystem<?> system;
     private final Duration timeout;
+    private final Network network;
     private final Http http;
     private final HttpsConnectionContext tls;
-    private final ConnectionPoolSettings pool;
     private final LoggingAdapter log;
+
+    /** Pekko finds pools by their settings, so these are created once. */
+    private final Map<Route, ConnectionPoolSettings> pools = new ConcurrentHashMap<>();
 
     record Response(HttpResponse head, ByteString body) {
         int status() {
@@ -43,19 +52,19 @@ final class PooledHttp {
         }
     }
 
-    PooledHttp(ActorSystem<?> system, Duration timeout) {
+    PooledHttp(ActorSystem<?> system, Duration timeout, Network network) {
         this.system = system;
         this.timeout = timeout;
+        this.network = network;
         this.http = Http.get(system);
-        // Pekko finds pools by these settings, so they are created once.
-        this.tls = ConnectionContext.httpsClient(PooledHttp::engine);
-        this.pool = poolSettings(system, timeout);
+        this.tls = ConnectionContext.httpsClient(new ClientTls(network.authorities())::engine);
         this.log = Adapter.toClassic(system).log();
     }
 
-    private static ConnectionPoolSettings poolSettings(ActorSystem<?> system, Duration timeout) {
+    private ConnectionPoolSettings poolSettings(Route route) {
         ConnectionPoolSettings defaults = ConnectionPoolSettings.create(Adapter.toClassic(system));
         return defaults.withConnectionSettings(defaults.getConnectionSettings()
+                        .withTransport(new Connector(new AddressChooser(system, timeout), route))
                         .withUserAgentHeader(Optional.empty())
                         .withConnectingTimeout(timeout)
                         // A silent server must not block the pool.
@@ -66,23 +75,16 @@ final class PooledHttp {
                 .withMaxConnectionBackoff(Duration.ZERO);
     }
 
-    /** Created on demand, so that plain HTTP does not load the CA certificates. */
-    private static SSLEngine engine(String host, int port) throws NoSuchAlgorithmException {
-        SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, port);
-        engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return engine;
-    }
-
     /** Reads the whole response, or fails with {@link Unreachable}. */
     CompletionStage<Response> send(HttpRequest request, long maxBytes) {
         URI uri = URI.create(request.getUri().toString());
         String origin = uri.getScheme() + "://" + uri.getRawAuthority();
+        Route route = routeTo(request.getUri());
+        HttpRequest sent = route.proxyReadsRequests() ? addressedToProxy(request, origin, route) : request;
         // Without an executor, Java 17 starts a thread for each request on small machines.
-        return http.singleRequest(request, tls, pool, log)
+        return http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log)
                 .thenComposeAsync(head -> readBody(head, maxBytes), system.executionContext())
+                .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
                 .toCompletableFuture()
                 // The timeout must not skip the step above: an unread body would block its connection.
                 .copy()
@@ -90,10 +92,40 @@ final class PooledHttp {
                 .handle((response, failure) -> {
                     TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
                     if (failure != null) {
-                        throw new CompletionException(new Unreachable(origin, timeout, failure));
+                        throw new CompletionException(Unreachable.of(origin, route.proxy(), timeout, failure));
                     }
                     return response;
                 });
+    }
+
+    private Route routeTo(Uri uri) {
+        boolean https = uri.getScheme().equals("https");
+        int port = uri.getPort() > 0 ? uri.getPort() : https ? 443 : 80;
+        return new Route(network.proxyFor(https, Address.parse(uri.getHost().address()), port), https);
+    }
+
+    /** A proxy needs the whole URL in the request line. */
+    private static HttpRequest addressedToProxy(HttpRequest request, String origin, Route route) {
+        String target = request.getHeader(RawRequestURI.class)
+                .map(RawRequestURI::uri)
+                .orElseGet(() -> request.getUri().toRelative().toString());
+        HttpRequest whole = request.removeHeader("Raw-Request-URI").addHeader(RawRequestURI.create(origin + target));
+        return route.proxyLogin()
+                .map(ProxyAuthorization::create)
+                .map(whole::addHeader)
+                .orElse(whole);
+    }
+
+    /** Proxies explain their own errors with a web page, and AWS does not. */
+    private static Response notFromProxy(Response response) {
+        boolean page =
+                response.head().entity().getContentType().mediaType().subType().equals("html");
+        if (response.status() == PROXY_WANTS_LOGIN
+                || (page && response.head().status().isFailure())) {
+            throw new CompletionException(
+                    new IOException("the proxy answered " + response.head().status()));
+        }
+        return response;
     }
 
     private CompletionStage<Response> readBody(HttpResponse head, long maxBytes) {

@@ -15,10 +15,10 @@ public final class SdkTransport {
     private final PekkoSdkHttpClient http;
     private final OffloadedCredentials credentials;
 
-    public SdkTransport(ActorSystem<?> system, Duration requestTimeout, Duration credentialsTimeout) {
+    public SdkTransport(ActorSystem<?> system, AwsSettings settings, Duration requestTimeout) {
         this.executor = system.executionContext();
-        this.http = PekkoSdkHttpClient.create(system, requestTimeout);
-        this.credentials = new OffloadedCredentials(system, credentialsTimeout);
+        this.http = PekkoSdkHttpClient.create(system, requestTimeout, settings.network());
+        this.credentials = new OffloadedCredentials(system, settings);
     }
 
     public <B extends AwsClientBuilder<B, C> & AwsAsyncClientBuilder<B, C>, C> B configure(B builder, String region) {

@@ -74,7 +74,11 @@ record DoctorRunner(Session session) {
                         "enable the metadata service of the instance; in a container, its hop limit must be 2");
             case GROUP ->
                 failed("group", failure, "attach the instance to its auto scaling group, or correct group.name");
-            case AWS -> failed("permissions", failure, "allow it in the role of the instances; see scripts/iam-policy");
+            case AWS ->
+                failed(
+                        "permissions",
+                        failure,
+                        "allow it in the role of the instances if AWS denied it; see scripts/iam-policy. Otherwise see docs/networks.md");
             default -> failed("node", failure, "see journalctl -u etcd -u etcd-aws");
         };
     }

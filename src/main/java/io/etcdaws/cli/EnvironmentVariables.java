@@ -22,6 +22,7 @@ final class EnvironmentVariables {
     private static final List<Map.Entry<String, String>> BORROWED = List.of(
             Map.entry("AWS_DEFAULT_REGION", "aws.region"),
             Map.entry("AWS_REGION", "aws.region"),
+            Map.entry("AWS_CA_BUNDLE", "aws.ca-bundle"),
             Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT", "metadata.endpoint"),
             Map.entry("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", "metadata.endpoint-mode"),
             Map.entry(ETCD_DATA_DIR, "etcd.data-dir"),

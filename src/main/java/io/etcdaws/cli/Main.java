@@ -134,6 +134,7 @@ public final class Main {
         Settings settings = Settings.load(invocation, environment);
         Logging.apply(settings.log());
         log().debug("the settings are read");
+        settings.aws().network().describeProxies().ifPresent(log()::info);
         settings.warnings().forEach(warning -> log().warn("{}", warning));
         if (invocation.mode() == Mode.PERIODIC) {
             return runner.run(invocation, settings);

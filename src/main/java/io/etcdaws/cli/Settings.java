@@ -94,6 +94,7 @@ public record Settings(
 
     /** Any invalid setting causes a {@link ConfigurationException}. */
     static Settings load(Invocation invocation, Map<String, String> environment) {
-        return new SettingsLoader(new SettingsSources().read(invocation, environment)).load(invocation);
+        NetworkSettings network = new NetworkSettings(environment, System.getProperties());
+        return new SettingsLoader(new SettingsSources().read(invocation, environment), network).load(invocation);
     }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.slf4j.event.Level;
 
 /** Builds the settings and checks them against each other. */
-record SettingsLoader(SettingsReader reader) {
+record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     private static final int MOST_ATTEMPTS = 1000;
     private static final int MISSED_TURNS = 3;
     private static final Duration FIRST_BACK_OFF = Duration.ofMillis(200);
@@ -240,13 +240,14 @@ record SettingsLoader(SettingsReader reader) {
                 reader.count("aws.max-attempts", MOST_ATTEMPTS),
                 FIRST_BACK_OFF,
                 LONGEST_BACK_OFF,
-                reader.duration("aws.scan-max-age"));
+                reader.duration("aws.scan-max-age"),
+                network.load(reader.certificates("aws.ca-bundle")));
     }
 
     private URI metadataEndpoint() {
         boolean ipv6 = reader.choice("metadata.endpoint-mode", IpFamily.class) == IpFamily.IPV6;
         return reader.httpUrl("metadata.endpoint")
-                .orElseGet(() -> URI.create(ipv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254"));
+                .orElse(ipv6 ? AwsSettings.METADATA_OVER_IPV6 : AwsSettings.METADATA_OVER_IPV4);
     }
 
     private List<String> warnings(EtcdSettings etcd, Policy policy, Duration onceTimeout) {

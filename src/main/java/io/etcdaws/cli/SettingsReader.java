@@ -2,10 +2,15 @@ package io.etcdaws.cli;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -105,6 +110,23 @@ record SettingsReader(Config given, Config merged) {
     Optional<Path> readableFile(String key) {
         return optional(
                 key, text -> path(key), it -> Files.isRegularFile(it) && Files.isReadable(it), "a readable file");
+    }
+
+    /** The certificates in a PEM file; none if the key is not set. */
+    List<X509Certificate> certificates(String key) {
+        Optional<Path> file = readableFile(key);
+        if (file.isEmpty()) {
+            return List.of();
+        }
+        String allowed = "a file with one or more certificates in PEM";
+        try (InputStream content = Files.newInputStream(file.get())) {
+            List<X509Certificate> found = CertificateFactory.getInstance("X.509").generateCertificates(content).stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            return require(key, Optional.of(found).filter(all -> !all.isEmpty()), allowed);
+        } catch (IOException | CertificateException e) {
+            throw invalid(key, allowed + " (" + e.getMessage() + ")");
+        }
     }
 
     Optional<URI> httpUrl(String key) {

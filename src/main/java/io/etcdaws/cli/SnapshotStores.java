@@ -36,6 +36,7 @@ final class SnapshotStores {
                 ? new DirectoryStore(Path.of(location.getPath()))
                 : new S3Store(
                         system,
+                        settings.aws(),
                         location,
                         settings.aws().region().orElse(seen.self().region()),
                         settings.snapshots().endpoint());

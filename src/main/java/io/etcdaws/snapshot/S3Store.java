@@ -1,6 +1,7 @@
 package io.etcdaws.snapshot;
 
 import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.SdkTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +55,6 @@ public final class S3Store implements SnapshotStore {
     /** For one part over a slow line. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration TIME_FOR_CREDENTIALS = Duration.ofSeconds(10);
     private static final String ANY = "*";
     private static final String WRITER = "etcd-aws-writer";
     private static final int PRECONDITION_FAILED = 412;
@@ -73,12 +73,12 @@ public final class S3Store implements SnapshotStore {
      * @param location such as {@code s3://bucket/prefix}
      * @param endpoint of a store other than AWS's; its buckets are addressed by path
      */
-    public S3Store(ActorSystem<?> system, URI location, String region, Optional<URI> endpoint) {
+    public S3Store(ActorSystem<?> system, AwsSettings settings, URI location, String region, Optional<URI> endpoint) {
         this.location = location;
         this.bucket = location.getAuthority();
         String path = location.getPath().replaceAll("^/+|/+$", "");
         this.prefix = path.isEmpty() ? "" : path + "/";
-        this.transport = new SdkTransport(system, TIMEOUT, TIME_FOR_CREDENTIALS);
+        this.transport = new SdkTransport(system, settings, TIMEOUT);
         S3AsyncClientBuilder builder = transport
                 .configure(S3AsyncClient.builder(), region)
                 .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy()))

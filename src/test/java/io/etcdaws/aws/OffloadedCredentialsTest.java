@@ -7,13 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.TestProxy;
 import io.etcdaws.aws.AwsFailure.Kind;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The only available credentials are those of the instance role, from the fake metadata service. */
 class OffloadedCredentialsTest extends HttpFixture {
@@ -36,8 +42,13 @@ class OffloadedCredentialsTest extends HttpFixture {
         setProperty("aws.ec2MetadataServiceEndpoint", server.url());
     }
 
-    private static void assertFindsNone(Duration timeout, String... words) {
-        var search = new OffloadedCredentials(KIT.system(), timeout).resolveIdentity();
+    private OffloadedCredentials credentials() {
+        return new OffloadedCredentials(KIT.system(), settings.build());
+    }
+
+    private void assertFindsNone(Duration timeout, String... words) {
+        settings.set("callTimeout", timeout);
+        var search = credentials().resolveIdentity();
         AwsFailure failure = AwsFailure.from("ec2:DescribeInstances", assertFails(search, CredentialsMissing.class));
         assertEquals(Kind.NO_CREDENTIALS, failure.kind());
         assertTrue(failure.retryable());
@@ -59,6 +70,45 @@ class OffloadedCredentialsTest extends HttpFixture {
         assertFindsNone(SHORT, "longer than 300 ms");
     }
 
+    @Test
+    void asksTheConfiguredMetadataService() throws IOException {
+        try (ScriptedServer configured = ScriptedServer.ipv6()) {
+            configured.on(ROLES, text("etcd")).on(ROLES + "etcd", text(ROLE));
+            settings.set("metadataEndpoint", URI.create("http://[::1]:" + configured.port()));
+            assertEquals("ASIA1", get(credentials().resolveIdentity()).accessKeyId());
+        }
+    }
+
+    @Test
+    void asksTheMetadataAndTheContainersAgentWithoutJavasProxy() throws IOException {
+        try (TestProxy proxy = new TestProxy("127.0.0.1")) {
+            setProperty("http.proxyHost", "127.0.0.1");
+            setProperty("http.proxyPort", proxy.port());
+            // Otherwise Java never uses a proxy for loopback addresses.
+            setProperty("http.nonProxyHosts", "");
+            server.on(ROLES, text("etcd"))
+                    .on(ROLES + "etcd", text(ROLE))
+                    .on("GET /pod", text(ROLE.replace("ASIA1", "ASIA2")));
+            assertEquals("ASIA1", get(credentials().resolveIdentity()).accessKeyId());
+            setProperty("aws.containerCredentialsFullUri", server.url() + "/pod");
+            assertEquals("ASIA2", get(credentials().resolveIdentity()).accessKeyId());
+            assertEquals(List.of(), proxy.asked());
+        }
+    }
+
+    @Test
+    void readsTheCredentialsThatAnAgentHasRenewedInTheFile(@TempDir Path directory) throws IOException {
+        String profile = "[agent]\naws_access_key_id = ASIA1\naws_secret_access_key = secret\n";
+        Path file = Files.writeString(directory.resolve("credentials"), profile);
+        setProperty("aws.sharedCredentialsFile", file);
+        setProperty("aws.profile", "agent");
+        OffloadedCredentials credentials = credentials();
+        assertEquals("ASIA1", get(credentials.resolveIdentity()).accessKeyId());
+
+        Files.writeString(file, profile.replace("ASIA1", "ASIA2"));
+        assertEquals("ASIA2", get(credentials.resolveIdentity()).accessKeyId());
+    }
+
     /** The credentials of an instance role expire after hours, but periodic mode runs for days. */
     @Test
     void findsTheCredentialsOfTheInstanceRoleAndRenewsThemBeforeTheyExpire() {
@@ -66,7 +116,7 @@ class OffloadedCredentialsTest extends HttpFixture {
             Instant end = Instant.now().plusSeconds(4).truncatedTo(SECONDS);
             return text(ROLE.replace("2099-01-01T00:00:00Z", end.toString()));
         });
-        OffloadedCredentials credentials = new OffloadedCredentials(KIT.system(), TestSettings.TIMEOUT);
+        OffloadedCredentials credentials = credentials();
         assertEquals("ASIA1", get(credentials.resolveIdentity()).accessKeyId());
 
         server.on(ROLES + "etcd", text(ROLE.replace("ASIA1", "ASIA2")));

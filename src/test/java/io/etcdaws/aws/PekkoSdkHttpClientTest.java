@@ -31,7 +31,7 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 class PekkoSdkHttpClientTest extends HttpFixture {
     private static final Content UNKNOWN_LENGTH = new Content(ByteString.fromString("some bytes"), Optional.empty());
 
-    private PekkoSdkHttpClient client = PekkoSdkHttpClient.create(KIT.system(), TestSettings.TIMEOUT);
+    private PekkoSdkHttpClient client = PekkoSdkHttpClient.create(KIT.system(), TestSettings.TIMEOUT, Network.DIRECT);
 
     /** A response as the SDK receives it. */
     private static final class Response implements SdkAsyncHttpResponseHandler {
@@ -191,7 +191,7 @@ class PekkoSdkHttpClientTest extends HttpFixture {
 
     @Test
     void givesUpOnRequestsThatHangAndIsNotHeldUpByThem() {
-        client = PekkoSdkHttpClient.create(KIT.system(), Duration.ofMillis(600));
+        client = PekkoSdkHttpClient.create(KIT.system(), Duration.ofMillis(600), Network.DIRECT);
         server.on("POST /", request -> request.body().equals("x") ? ScriptedServer.HANG : ScriptedServer.text("fine"));
         for (int i = 0; i < 5; i++) {
             assertEquals("no answer from " + server.url() + " within 600 ms", assertUnreachable(server.url()));
@@ -206,7 +206,7 @@ class PekkoSdkHttpClientTest extends HttpFixture {
         try (ScriptedServer named = ScriptedServer.tls(context, 1).otherwise(ScriptedServer.text("ok"));
                 ScriptedServer renamed = ScriptedServer.tls(context, 2)) {
             URI right = URI.create("https://127.0.0.1:" + named.port());
-            assertUnreachable(right, "no answer from " + right + ": ", "certification path");
+            assertUnreachable(right, "the certificate of " + right + " is not trusted: ", "certification path");
 
             SSLContext.setDefault(context);
             assertEquals("ok", send(right, "").body());

@@ -83,6 +83,7 @@ final class SettingsTest {
             metadata.timeout              | 1s                    | aws.metadataTimeout            | PT3S -> PT1S
             metadata.watch-interval       | 7s                    | watchInterval                  | PT5S -> PT7S
             aws.region                    | eu-central-1          | aws.region                     | none -> eu-central-1
+            aws.ca-bundle                 |                       | aws.network.authorities        | [] -> []
             aws.call-timeout              | 20s                   | aws.callTimeout                | PT10S -> PT20S
             aws.max-attempts              | 7                     | aws.maxAttempts                | 6 -> 7
                                           |                       | aws.backoffBase                | PT0.2S -> PT0.2S

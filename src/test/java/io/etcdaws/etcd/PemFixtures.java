@@ -38,7 +38,7 @@ public final class PemFixtures {
                     -addext basicConstraints=CA:FALSE -addext keyUsage=critical,digitalSignature \\
                     -addext extendedKeyUsage=serverAuth,clientAuth "$@"
             }
-            sign server -addext subjectAltName=IP:127.0.0.1,DNS:localhost
+            sign server -addext subjectAltName=IP:127.0.0.1,DNS:localhost,DNS:aws.test
             sign client
             sign ed25519
 
@@ -51,7 +51,7 @@ public final class PemFixtures {
             """));
 
     /** Signs all certificates here but the RSA one. */
-    static final String CA = read("ca.pem");
+    public static final String CA = read("ca.pem");
 
     static final String SERVER_CERTIFICATE = read("server.pem");
     static final String SERVER_KEY = read("server.key");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
+import io.etcdaws.cli.Defaults;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.snapshot.S3Store;
@@ -49,7 +50,12 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     private static SnapshotStore store(String part, String endpoint) {
-        return new S3Store(LabGroup.SYSTEM, URI.create(location(part)), "us-east-1", Optional.of(URI.create(endpoint)));
+        return new S3Store(
+                LabGroup.SYSTEM,
+                Defaults.AWS.build(),
+                URI.create(location(part)),
+                "us-east-1",
+                Optional.of(URI.create(endpoint)));
     }
 
     private static LabNode usingServer(LabNode node, String part) {

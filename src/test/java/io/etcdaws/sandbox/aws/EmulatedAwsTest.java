@@ -3,6 +3,7 @@ package io.etcdaws.sandbox.aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.RawHttp;
+import io.etcdaws.aws.Network;
 import io.etcdaws.aws.PekkoSdkHttpClient;
 import java.net.URI;
 import java.time.Duration;
@@ -25,7 +26,8 @@ class EmulatedAwsTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
-    private final PekkoSdkHttpClient http = PekkoSdkHttpClient.create(kit.system(), Duration.ofSeconds(5));
+    private final PekkoSdkHttpClient http =
+            PekkoSdkHttpClient.create(kit.system(), Duration.ofSeconds(5), Network.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final Cloud cloud = new Cloud("a group & more", "127.77.9", 3, () -> now);
     private final EmulatedAws aws = EmulatedAws.of(kit.system(), cloud);
