@@ -89,8 +89,8 @@ public final class AwsFailure extends RuntimeException {
             return fromAnswer(action, answer);
         }
         for (Throwable link = cause; link != null; link = link.getCause()) {
-            if (link instanceof Unreachable) {
-                return unreachable(action, link);
+            if (link instanceof Unreachable reason) {
+                return unreachable(action, reason);
             }
             if (link instanceof CredentialsMissing) {
                 return noCredentials(action, "found no AWS credentials: " + link.getMessage(), cause);
@@ -146,10 +146,8 @@ public final class AwsFailure extends RuntimeException {
         return new AwsFailure(Kind.OTHER, action + " failed (" + said + ")", retryable, answer);
     }
 
-    private static AwsFailure unreachable(String action, Throwable reason) {
-        String message = "cannot call " + action + ": " + reason.getMessage()
-                + ". Check the network to the endpoint (NAT gateway or VPC endpoint, security groups, DNS)"
-                + " and AWS_ENDPOINT_URL. Without IPv4, set AWS_USE_DUALSTACK_ENDPOINT=true";
+    private static AwsFailure unreachable(String action, Unreachable reason) {
+        String message = "cannot call " + action + ": " + reason.getMessage() + ". " + reason.advice();
         return new AwsFailure(Kind.UNREACHABLE, message, true, reason);
     }
 
