@@ -1,6 +1,7 @@
 package io.etcdaws.aws;
 
 import static io.etcdaws.aws.AwsFailure.Kind.OTHER;
+import static io.etcdaws.aws.AwsFailure.Kind.THROTTLED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.JsonElement;
@@ -46,6 +47,7 @@ public final class ImdsClient implements InstanceMetadata {
     private static final int TOKEN_SECONDS = 3 * 60 * 60;
 
     private static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final int TOO_MANY_REQUESTS = 429;
     private static final int MAX_SHOWN = 80;
     private static final Pattern TOKEN_FORM = Pattern.compile("[\\x21-\\x7e]+");
     private static final Pattern LIFECYCLE_FORM = Pattern.compile("[A-Za-z]+(:[A-Za-z]+)*");
@@ -162,12 +164,20 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     private CompletionStage<Address> address(JsonObject document) {
-        Optional<String> ipv4 = text(document, "privateIp");
-        if (settings.ipFamily() == IpFamily.IPV4 && ipv4.isEmpty()) {
+        Optional<String> own = text(document, "privateIp");
+        // An IPv6-only instance has its IPv6 address there.
+        boolean ipv6Only = own.filter(text -> text.contains(":")).isPresent();
+        if (settings.ipFamily() == IpFamily.IPV4 && ipv6Only) {
+            throw AwsFailure.of(
+                    OTHER,
+                    "this instance has only the IPv6 address " + own.get()
+                            + ", but group.ip-family is ipv4. Set it to auto or ipv6 on all nodes");
+        }
+        if (settings.ipFamily() == IpFamily.IPV4 && own.isEmpty()) {
             throw unusable(IDENTITY, document.toString(), "a privateIp");
         }
-        if (settings.ipFamily() != IpFamily.IPV6 && ipv4.isPresent()) {
-            return CompletableFuture.completedFuture(literal(IDENTITY, ipv4.get(), false));
+        if (own.isPresent() && (ipv6Only || settings.ipFamily() != IpFamily.IPV6)) {
+            return completedFuture(literal(IDENTITY, own.get(), ipv6Only));
         }
         return get(IPV6).thenApply(reply -> literal(IPV6, body(IPV6, reply), true));
     }
@@ -218,7 +228,12 @@ public final class ImdsClient implements InstanceMetadata {
     private String body(String path, Response reply) {
         if (reply.status() != 200) {
             String message = "the instance metadata service answered " + reply.status() + " to " + base + path + ": ";
-            throw new AwsFailure(OTHER, message + advice(path, reply.status()), reply.status() >= 500, null);
+            boolean throttled = reply.status() == TOO_MANY_REQUESTS;
+            throw new AwsFailure(
+                    throttled ? THROTTLED : OTHER,
+                    message + advice(path, reply.status()),
+                    throttled || reply.status() >= 500,
+                    null);
         }
         String body = reply.body().utf8String().trim();
         if (body.isEmpty() || body.equals("null")) {
@@ -228,6 +243,9 @@ public final class ImdsClient implements InstanceMetadata {
     }
 
     private String advice(String path, int status) {
+        if (status == TOO_MANY_REQUESTS) {
+            return "it throttles this instance. If that continues, find the program that calls it too often";
+        }
         if (status >= 500) {
             return "it is failing. If that continues, restart the instance";
         }

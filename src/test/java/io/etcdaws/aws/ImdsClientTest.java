@@ -17,6 +17,7 @@ import io.etcdaws.membership.InstanceId;
 import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Notice;
 import io.etcdaws.membership.Notice.Kind;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -184,6 +185,33 @@ class ImdsClientTest extends HttpFixture {
         serve(DOCUMENT, text(GOOD.replace("\"10.1.2.3\"", privateIp)));
         serve(IPV6, text("2001:db8::7"));
         assertEquals(Address.parse("2001:db8::7"), get(client().node()).address());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AUTO", "IPV6"})
+    void takesTheAddressOfAnIpv6OnlyInstanceFromItsDocument(IpFamily family) throws IOException {
+        try (ScriptedServer overIpv6 = ScriptedServer.ipv6()) {
+            overIpv6.on("PUT " + TOKEN, text("t")).on("GET " + DOCUMENT, text(GOOD.replace("10.1.2.3", "2001:db8::7")));
+            settings.set("metadataEndpoint", URI.create("http://[::1]:" + overIpv6.port()));
+            settings.set("ipFamily", family);
+            assertEquals(Address.parse("2001:db8::7"), get(client().node()).address());
+        }
+    }
+
+    @Test
+    void saysThatAnIpv6OnlyInstanceCannotUseIpv4() {
+        settings.set("ipFamily", IpFamily.IPV4);
+        serve(DOCUMENT, text(GOOD.replace("10.1.2.3", "2001:db8::7")));
+        assertNodeFails("has only the IPv6 address 2001:db8::7", "group.ip-family");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT " + TOKEN, "GET " + DOCUMENT})
+    void treatsThrottlingAsRetryableWithALongerPause(String request) {
+        server.on(request, text(429, ""));
+        AwsFailure failure = assertNodeFails("answered 429", "throttles");
+        assertEquals(AwsFailure.Kind.THROTTLED, failure.kind());
+        assertTrue(failure.retryable());
     }
 
     @Test
