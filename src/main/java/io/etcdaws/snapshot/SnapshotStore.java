@@ -41,6 +41,13 @@ public interface SnapshotStore extends AutoCloseable {
     @Override
     void close();
 
+    /** The store has discarded what was written so far. A new upload may succeed. */
+    final class UploadLost extends IOException {
+        UploadLost(IOException refusal) {
+            super(refusal.getMessage(), refusal.getCause());
+        }
+    }
+
     /** A file that is being written. Closing it without {@link #commit} discards it. */
     abstract class Upload extends OutputStream {
         /**

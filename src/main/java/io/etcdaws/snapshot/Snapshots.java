@@ -8,6 +8,7 @@ import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.Retention;
 import io.etcdaws.membership.SnapshotId;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -24,6 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
@@ -44,6 +47,8 @@ public final class Snapshots {
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
     private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int MOST_UPLOADS = 3;
+    private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
     private final SnapshotStore store;
     private final String prefix;
@@ -138,13 +143,42 @@ public final class Snapshots {
      * the end fails if it is damaged, or does not match its description.
      */
     public InputStream open(Snapshot snapshot) throws IOException {
-        InputStream file = store.open(prefix + snapshot.id() + DATA);
-        return new CheckedSnapshot(new GZIPInputStream(file, BUFFER_BYTES), Optional.of(snapshot.sha256()));
+        String name = prefix + snapshot.id() + DATA;
+        InputStream file = store.open(name);
+        try {
+            return new CheckedSnapshot(new GZIPInputStream(file, BUFFER_BYTES), Optional.of(snapshot.sha256()));
+        } catch (EOFException e) {
+            file.close();
+            throw new IOException(store + "/" + name + " is damaged: it is empty or cut off. Use another snapshot", e);
+        }
     }
 
     /** The store's time, see {@link SnapshotStore#tryToWrite}. */
     public Instant now() throws IOException {
         return store.tryToWrite();
+    }
+
+    /** Begins to read a snapshot from a member. */
+    public interface Origin<E extends Exception> {
+        MemberSnapshot open() throws E;
+    }
+
+    /** Like {@link #save}, but starts again if the store loses the upload. That needs a new stream, because the data is not kept. */
+    public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
+            throws IOException, E {
+        for (int uploads = 1; ; uploads++) {
+            try (MemberSnapshot member = origin.open()) {
+                return save(member, at, now);
+            } catch (SnapshotStore.UploadLost e) {
+                if (uploads == MOST_UPLOADS) {
+                    throw new IOException(
+                            e.getMessage() + ". The store has discarded " + uploads + " uploads in a row."
+                                    + " Check for another program that deletes files or aborts uploads there",
+                            e.getCause());
+                }
+                log.warn("{}; the upload starts again", e.getMessage());
+            }
+        }
     }
 
     /**
