@@ -114,13 +114,15 @@ record RestoreRunner(Session session) implements Site {
         if (snapshots.isEmpty() && otherwise.isEmpty()) {
             return;
         }
-        try (MemberSnapshot member = session.snapshot(address)) {
+        try {
             if (snapshots.isPresent()) {
                 Instant now = snapshots.get().now();
-                Optional<Snapshot> saved = snapshots.get().save(member, now, now);
+                Optional<Snapshot> saved = snapshots.get().saveFrom(() -> session.snapshot(address), now, now);
                 saved.ifPresent(it -> say("Saved a snapshot of the cluster: " + it.id()));
             } else {
-                Snapshots.saveFile(member, otherwise.get());
+                try (MemberSnapshot member = session.snapshot(address)) {
+                    Snapshots.saveFile(member, otherwise.get());
+                }
                 say("Saved a snapshot of the cluster: " + otherwise.get());
             }
         } catch (CredentialsException | EtcdException e) {

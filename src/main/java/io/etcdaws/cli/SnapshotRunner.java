@@ -102,12 +102,11 @@ final class SnapshotRunner {
             throws IOException, CommandFailed, CredentialsException {
         Observation seen = session.observe();
         Snapshots snapshots = session.snapshots(location, seen);
-        try (MemberSnapshot member = session.snapshot(seen.self().address())) {
-            Instant now = snapshots.now();
-            Optional<Snapshot> saved = snapshots.save(member, now, now);
-            session.results.println(
-                    saved.map(it -> "saved " + line(it)).orElse("another node has saved a snapshot in this second"));
-        }
+        Instant now = snapshots.now();
+        Optional<Snapshot> saved =
+                snapshots.saveFrom(() -> session.snapshot(seen.self().address()), now, now);
+        session.results.println(
+                saved.map(it -> "saved " + line(it)).orElse("another node has saved a snapshot in this second"));
     }
 
     private static String line(Snapshot snapshot) {

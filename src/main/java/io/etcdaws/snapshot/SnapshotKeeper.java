@@ -176,14 +176,15 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     }
 
     private Optional<Snapshot> save(Snapshots snapshots, Observation seen, Instant now) throws IOException {
-        try (MemberSnapshot member = EtcdException.await(parts.member().apply(seen))) {
-            Optional<Snapshot> saved = snapshots.save(member, SnapshotTurn.lastDue(now, parts.interval()), now);
-            String took = Describe.duration(Duration.between(now, now()));
-            saved.ifPresentOrElse(
-                    it -> log.info("saved snapshot {} (revision {}) in {}", it.id(), it.revision(), took),
-                    () -> log.info("another node has just saved this snapshot"));
-            return saved;
-        }
+        Optional<Snapshot> saved = snapshots.saveFrom(
+                () -> EtcdException.await(parts.member().apply(seen)),
+                SnapshotTurn.lastDue(now, parts.interval()),
+                now);
+        String took = Describe.duration(Duration.between(now, now()));
+        saved.ifPresentOrElse(
+                it -> log.info("saved snapshot {} (revision {}) in {}", it.id(), it.revision(), took),
+                () -> log.info("another node has just saved this snapshot"));
+        return saved;
     }
 
     /** Once a week, by whichever node saves a snapshot then: so the cluster still has the history to compare with. */

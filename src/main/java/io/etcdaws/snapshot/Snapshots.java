@@ -188,7 +188,7 @@ public final class Snapshots {
      * @param now when it is taken
      * @return what was saved; empty if there is a snapshot of that name, such as one that another node has just saved
      */
-    public Optional<Snapshot> save(MemberSnapshot member, Instant at, Instant now) throws IOException {
+    Optional<Snapshot> save(MemberSnapshot member, Instant at, Instant now) throws IOException {
         SnapshotId id = new SnapshotId(member.cluster(), at);
         CheckedSnapshot data = new CheckedSnapshot(member.data(), Optional.empty());
         try (SnapshotStore.Upload upload = store.create(prefix + id + DATA);
