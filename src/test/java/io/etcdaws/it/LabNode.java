@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -92,6 +93,15 @@ final class LabNode {
     /** Sets a variable for the runs that follow. */
     LabNode with(String variable, String value) {
         variables.put(variable, value);
+        return this;
+    }
+
+    String variable(String name) {
+        return Objects.requireNonNull(variables.get(name));
+    }
+
+    LabNode withEtcdFlag(String flag) {
+        etcdFlags.add(flag);
         return this;
     }
 
