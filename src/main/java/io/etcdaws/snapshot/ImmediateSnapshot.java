@@ -1,5 +1,7 @@
 package io.etcdaws.snapshot;
 
+import java.util.concurrent.locks.LockSupport;
+import java.time.Duration;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.membership.SnapshotId;
@@ -12,6 +14,7 @@ import java.util.function.Supplier;
 /** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */
 public final class ImmediateSnapshot {
     private static final int ATTEMPTS = 3;
+    private static final Duration UNTIL_NEXT_NAME = Duration.ofSeconds(1);
 
     private ImmediateSnapshot() {}
 
@@ -31,6 +34,7 @@ public final class ImmediateSnapshot {
                     return saved.get();
                 }
             }
+            LockSupport.parkNanos(UNTIL_NEXT_NAME.toNanos());
         }
         throw new IOException("other nodes are saving snapshots at the same time");
     }
