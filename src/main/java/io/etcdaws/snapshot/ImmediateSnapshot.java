@@ -1,14 +1,14 @@
 package io.etcdaws.snapshot;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.membership.SnapshotId;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */

@@ -34,7 +34,8 @@ class ImmediateSnapshotTest {
     private static MemberSnapshot member(long revision) {
         // The SHA-256 of an empty database.
         byte[] hash = HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
-        return new MemberSnapshot(Samples.CLUSTER, List.of(Samples.A), "3.5.16", revision, new ByteArrayInputStream(hash));
+        return new MemberSnapshot(
+                Samples.CLUSTER, List.of(Samples.A), "3.5.16", revision, new ByteArrayInputStream(hash));
     }
 
     /** A store whose clock advances by a second each time it is read. */
