@@ -215,7 +215,7 @@ public final class Conditions {
             add(
                     Kind.OUTSIDE_GROUP,
                     member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
-                    "aws autoscaling attach-instances --auto-scaling-group-name "
+                    "nothing, if it is in the warm pool. Otherwise: aws autoscaling attach-instances --auto-scaling-group-name "
                             + group.name() + " --instance-ids " + instance.get()
                             + ". If it should leave the cluster: etcdctl member remove " + member.id());
         }

@@ -128,10 +128,11 @@ public final class Leaving {
                 ? attempt.flatMap(Attempt::failure)
                         .map(failure -> "correct this: " + failure)
                         .orElse("wait until the snapshot is saved")
-                : "etcd on this node does not serve; start it, or copy its data directory to a safe place";
+                : "etcd on this node does not serve, which it only does after it has had quorum. Start enough members, or copy its data directory to a safe place";
         String giveUp =
                 ". To go on without a snapshot, run systemctl stop etcd-aws on this node; the terminate hook then expires";
-        return TerminateHook.waitAndExtend("a last snapshot", fix + giveUp, reason(why), observation);
+        String awaited = LastSnapshot.canBeSaved(observation) ? "a last snapshot" : "etcd to provide a last snapshot";
+        return TerminateHook.waitAndExtend(awaited, fix + giveUp, reason(why), observation);
     }
 
     private String leaves() {
@@ -148,9 +149,9 @@ public final class Leaving {
         Optional<String> guard = Removal.guardQuorum(own, view);
         if (guard.isEmpty()) {
             String needed = leaves() + ", but its vote is needed until its replacement has one";
-            return isReplaced(own, view)
-                    ? removeOwnMember(own, view, leaves())
-                    : hold("its replacement to become a voter", needed);
+            return whyItLeavesNow(own, view)
+                    .<Decision>map(why -> removeOwnMember(own, view, leaves() + ", and " + why))
+                    .orElseGet(() -> hold("its replacement to become a voter", needed));
         }
         // A terminating node would only transfer it back.
         Predicate<Member> stays =
@@ -163,15 +164,21 @@ public final class Leaving {
         return hold("more healthy voters", leaves() + ", but its member cannot leave: " + guard.get());
     }
 
-    /** Whether the vote of this node is no longer needed. */
-    private boolean isReplaced(Member own, ClusterView view) {
-        Duration waited = Duration.between(observation.continuity().noticedAt(), observation.now());
-        return notice.kind() == Kind.INTERRUPTED
-                || !mayBeHeld(waited)
-                || own.learner()
-                || !view.healthy(own)
-                || isSpare(Optional.of(own), view, observation)
-                || waited.compareTo(periodic.replaceTimeout()) >= 0;
+    /** Empty while this node waits for its replacement. */
+    private Optional<String> whyItLeavesNow(Member own, ClusterView view) {
+        if (isSpare(Optional.of(own), view, observation)) {
+            return Optional.of("the group has enough voters without it");
+        }
+        if (own.learner() || !view.healthy(own)) {
+            return Optional.of("its member is not a healthy voter");
+        }
+        if (!mayBeHeld()) {
+            return Optional.of("no hook can delay that");
+        }
+        Duration limit = periodic.replaceTimeout();
+        return observation.hasPassed(limit, observation.continuity().noticedAt())
+                ? Optional.of("no replacement has become a voter within " + Describe.duration(limit))
+                : Optional.empty();
     }
 
     private Optional<Decision> prepareInterruption(ClusterView view) {
@@ -237,18 +244,12 @@ public final class Leaving {
         return TerminateHook.waitAndExtend(waitingFor, WAY_OUT, reason(why), observation);
     }
 
-    /**
-     * Whether a hook may delay the termination. The group's answer may be older than the notice. A notice of the warm pool may also be
-     * the older one, when the instance has just left the pool.
-     */
-    private boolean mayBeHeld(Duration waited) {
-        boolean oldAnswer = observation
-                .lifecycle()
-                .filter(state -> state.standing() == LifecycleState.Standing.EXPECTED)
-                .isPresent();
-        return observation.waitsAt(Transition.TERMINATING)
-                || observation.hooks().isTerminateHookAhead()
-                || (oldAnswer && (notice.kind() == Kind.WARM_POOL || waited.compareTo(policy.confirmAfter()) < 0));
+    /** A notice of the warm pool may be outdated: the instance may have just left the pool. */
+    private boolean mayBeHeld() {
+        return notice.kind() != Kind.INTERRUPTED
+                && (observation.waitsAt(Transition.TERMINATING)
+                        || TerminateHook.isAwaited(observation)
+                        || (notice.kind() == Kind.WARM_POOL && observation.isExpected()));
     }
 
     private static Rule ruleFor(Notice notice) {

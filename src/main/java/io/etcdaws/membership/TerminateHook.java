@@ -41,6 +41,19 @@ public final class TerminateHook {
                         || (rule == Rule.RESTORE_SNAPSHOT && !(decided instanceof HoldLifecycle));
     }
 
+    /**
+     * Whether this node counts on the hook, although it does not hold the instance yet. The group's answer may be much older than the
+     * notice.
+     */
+    public static boolean isAwaited(Observation seen) {
+        boolean byGroup = seen.continuity()
+                .notice()
+                .filter(notice -> notice.isCertain() && notice.kind() != Notice.Kind.INTERRUPTED)
+                .isPresent();
+        Hooks hooks = seen.hooks();
+        return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
+    }
+
     /** Waits, and extends the hook meanwhile if it holds this instance. */
     static Decision waitAndExtend(String waitingFor, String fix, Reason reason, Observation observation) {
         return observation.waitsAt(Transition.TERMINATING)

@@ -29,6 +29,7 @@ import io.etcdaws.membership.Node;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.membership.OwnData;
 import io.etcdaws.membership.Policy.Role;
+import io.etcdaws.membership.Rule;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
@@ -51,6 +52,9 @@ final class Enactor implements Visitor<Behavior<Command>> {
     private static final Logger log = LoggerFactory.getLogger(Enactor.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
+    /** How often in a row a passing error may keep the group from being tagged before it counts as a refusal. */
+    private static final int TAG_ATTEMPTS = 4;
+
     private final Run run;
     private final Services services;
     private final Rounds rounds;
@@ -59,6 +63,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
     private Optional<ActorRef<MembershipChanger.Command>> changer = Optional.empty();
     private Map<Address, Endpoint> probed = Map.of();
     private int refusals;
+    private int tagFailures;
 
     Enactor(Run run, Rounds rounds, Pacing pacing, LifecycleHooks hooks) {
         this.run = run;
@@ -316,16 +321,19 @@ final class Enactor implements Visitor<Behavior<Command>> {
                 done -> {
                     log.info("{}", done);
                     run.situation().tagRefusal = Optional.empty();
+                    tagFailures = 0;
                     return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), done);
                 },
-                failure -> onNotTagged(AwsFailure.unwrap(failure)));
+                failure -> onNotTagged(write, AwsFailure.unwrap(failure)));
     }
 
-    private Behavior<Command> onNotTagged(AwsFailure why) {
-        if (why.retryable() && run.isPeriodic()) {
+    private Behavior<Command> onNotTagged(WriteTag write, AwsFailure why) {
+        // A group may stay in use until a launch is completed, and that rule comes after the tag's.
+        boolean blocksOtherRules = write.reason().rule() == Rule.TAG_GROUP && ++tagFailures >= TAG_ATTEMPTS;
+        if (why.retryable() && run.isPeriodic() && !blocksOtherRules) {
             return rounds.fail(RunResult.of(why));
         }
-        if (why.retryable()) {
+        if (why.retryable() && !run.isPeriodic()) {
             run.narrator().logObstacle(why.getMessage() + "; trying again", run.now());
             rounds.setActivity("waiting for AWS to accept the tag: " + why.getMessage());
             return rounds.continueAfter(pacing.afterRefusal(), why.getMessage());

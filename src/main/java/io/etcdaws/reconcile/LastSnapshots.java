@@ -5,6 +5,7 @@ import io.etcdaws.membership.LastSnapshot.Attempt;
 import io.etcdaws.membership.LastSnapshot.Cause;
 import io.etcdaws.membership.Observation;
 import io.etcdaws.reconcile.Reconciler.Command;
+import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -62,11 +63,18 @@ public final class LastSnapshots {
     private Behavior<Command> onFailed(Cause cause, Throwable failure) {
         Throwable reason =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        Optional<String> why = Optional.of(reason.getMessage() == null ? reason.toString() : reason.getMessage());
+        Optional<String> why = Optional.of(describe(reason));
         if (!why.equals(lastFailure())) {
             log.warn("cannot save a last snapshot: {}; trying again", why.get());
         }
         return ended(cause, why);
+    }
+
+    /** The message of a file system's error may only be a path. */
+    private static String describe(Throwable reason) {
+        return reason.getMessage() == null || reason instanceof FileSystemException
+                ? reason.toString()
+                : reason.getMessage();
     }
 
     private Optional<String> lastFailure() {

@@ -168,7 +168,9 @@ final class LifecycleHooks {
         if (seen.waitsAt(Transition.TERMINATING) && !run.mailbox().timers().isTimerActive(HEARTBEAT)) {
             startHeartbeats(seen.self());
         }
-        if (run.isPeriodic() && seen.hooks().isTerminateHookAhead() && !askedForHook) {
+        if (run.isPeriodic()
+                && !askedForHook
+                && (seen.hooks().isTerminateHookAhead() || TerminateHook.isAwaited(seen))) {
             askForTerminateHook(seen);
         }
     }

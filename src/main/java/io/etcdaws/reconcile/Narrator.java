@@ -94,7 +94,8 @@ final class Narrator {
             }
         } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary(), now)) {
             // A refusal fails the round, which is logged with its reason.
-            log.info("decided to {}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
+            String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
+            log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
             if (decided instanceof ChangeMembership) {
                 reason.evidence().forEach(line -> log.info("evidence: {}", line));
             }

@@ -67,7 +67,7 @@ public record DirectoryStore(Path root) implements SnapshotStore {
     public Upload create(String name) throws IOException {
         Path target = root.resolve(name);
         Path directory = target.resolveSibling("");
-        Files.createDirectories(directory, OWNER_ONLY);
+        createDirectories(directory);
         deleteAbandoned(directory);
         // Created for its owner only.
         Path unfinished = Files.createTempFile(directory, UNFINISHED, "");
@@ -101,6 +101,15 @@ public record DirectoryStore(Path root) implements SnapshotStore {
         };
     }
 
+    /** Java's message would only be the path. */
+    private static void createDirectories(Path directory) throws IOException {
+        try {
+            Files.createDirectories(directory, OWNER_ONLY);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException("cannot create " + directory + ": " + e.getFile() + " is not a directory", e);
+        }
+    }
+
     /** Deletes the temporary files of killed writers. No write takes a whole day. */
     private static void deleteAbandoned(Path directory) throws IOException {
         Instant dayAgo = Instant.now().minus(Duration.ofDays(1));
@@ -115,7 +124,7 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public Instant tryToWrite() throws IOException {
-        Files.createDirectories(root, OWNER_ONLY);
+        createDirectories(root);
         Path unfinished = Files.createTempFile(root, UNFINISHED, "");
         try {
             return Files.getLastModifiedTime(unfinished).toInstant();

@@ -69,7 +69,6 @@ class LifecycleIT extends WholeProgramTest {
         drained.forEach(node -> live.group().cloud().drain(node.id()));
 
         drained.forEach(node -> awaitLogged(node, "its replacement to become a voter"));
-        // For its first seconds, a notice may be newer than the group's answer, and a node waits anyway.
         int before = live.writer().acknowledged();
         Awaitility.await("more writes").until(() -> live.writer().acknowledged() > before + 80);
         live.verify();
@@ -102,7 +101,7 @@ class LifecycleIT extends WholeProgramTest {
         group.cloud().setDesired(0);
         group.nodes().forEach(live::retire);
 
-        group.nodes().forEach(node -> awaitLogged(node, "cannot save a last snapshot"));
+        group.nodes().forEach(node -> awaitLogged(node, "cannot save a last snapshot: cannot create " + store));
         group.nodes().forEach(node -> assertEquals("Terminating:Wait", live.lifecycle(node)));
         Files.delete(store);
         Files.move(away, store);

@@ -23,6 +23,8 @@ class LifecycleTest {
             TERMINATING | Terminating:Wait        | hold terminating
             WARM_POOL   | Warmed:Pending          | wait until safe
             WARM_POOL   | Warmed:Pending:Wait     | hold terminating
+            # The group's answer may be much older than the notice.
+            TERMINATING | InService               | wait until safe
             # The notice may be older than the instance's return from the pool.
             WARM_POOL   | Pending:Wait            | wait until safe
             # Nothing delays the end.
@@ -42,6 +44,16 @@ class LifecycleTest {
     void aVoterLeavesWhileItsConnectionsAreDrainedIfNoHookFollows() {
         assertDecides(
                 "remove c", voterIn("Terminating").notice(Kind.TERMINATING).set("terminate-hook-missing", "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "InService, true, 1s, no hook can delay that",
+        "Terminating:Wait, false, 31m, no replacement has become a voter"
+    })
+    void saysWhyItLeavesWithoutAReplacement(String state, String hookMissing, String waited, String reason) {
+        Scene scene = voterIn(state).notice(Kind.TERMINATING).set("noticed-for", waited);
+        assertDecides("leave-cluster", "remove c", reason, scene.set("terminate-hook-missing", hookMissing));
     }
 
     @ParameterizedTest

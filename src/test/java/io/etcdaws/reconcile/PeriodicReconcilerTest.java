@@ -499,6 +499,19 @@ class PeriodicReconcilerTest extends ReconcilerFixture {
     }
 
     @Test
+    void aGroupThatStaysInUseDoesNotKeepTheLaunchFromBeingCompleted() {
+        Group launching = new Group("etcd", 3, withSelf("Pending:Wait").instances(), Optional.empty());
+        start(Mode.PERIODIC, launching);
+        fileIsUnchanged();
+        for (int attempt = 0; attempt < 4; attempt++) {
+            scannedLater(launching);
+            groupActions.asked("record c1").completeExceptionally(AwsFailures.passing("CreateOrUpdateTags"));
+        }
+        scannedLater(launching);
+        assertFalse(groupActions.asked("complete LAUNCHING").isDone());
+    }
+
+    @Test
     void leavesWhileItsConnectionsAreDrainedOnlyIfTheGroupHasNoTerminateHook() {
         converged();
         noticed(Notice.Kind.TERMINATING);

@@ -31,7 +31,7 @@ public enum Guard {
     QUORUM_AFTER_REMOVAL("membership.Removal", "guardQuorum", Permits.EMPTY),
     FOREIGN_MEMBER_STAYS("membership.Removal", "isForeign", Permits.FALSE),
     COPIED_DATA_NEVER_STARTS("membership.OwnData", "refuseCopiedData", Permits.EMPTY),
-    VOTER_STAYS_UNTIL_REPLACED("membership.Leaving", "isReplaced", Permits.TRUE),
+    VOTER_STAYS_UNTIL_REPLACED("membership.Leaving", "mayBeHeld", Permits.FALSE),
     SHUTDOWN_WAITS_FOR_SNAPSHOT("membership.LeavingData", "needsLastSnapshot", Permits.FALSE),
     ONE_ROOT_VOLUME_AT_A_TIME("membership.RootVolume", "waitForTurn", Permits.EMPTY),
     NEEDED_DATA_STAYS("membership.LeavingData", "mayHoldData", Permits.FALSE),
