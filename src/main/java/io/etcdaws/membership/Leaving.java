@@ -146,7 +146,10 @@ public final class Leaving {
     }
 
     private Decision leave(Member own, ClusterView view) {
-        Optional<String> guard = Removal.guardQuorum(own, view);
+        Optional<String> guard = Removal.guardQuorum(own, view)
+                .or(() -> RootVolume.rebooting(observation)
+                        .filter(other -> own.voter() && view.healthy(own) && mayBeHeld())
+                        .map(other -> other.id() + " reboots with a new root volume"));
         if (guard.isEmpty()) {
             String needed = leaves() + ", but its vote is needed until its replacement has one";
             return whyItLeavesNow(own, view)

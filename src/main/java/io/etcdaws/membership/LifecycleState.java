@@ -34,6 +34,10 @@ public record LifecycleState(String apiName) {
         return apiName.endsWith("Terminating") || apiName.equals("Warmed:Pending");
     }
 
+    boolean rebootsWithNewRootVolume() {
+        return apiName.equals("ReplacingRootVolume:Proceed");
+    }
+
     boolean replacesRootVolume() {
         return apiName.contains("RootVolume");
     }

@@ -17,6 +17,7 @@ record RootVolume(Member own, ClusterView view, Observation observation, Policy 
             return Optional.empty();
         }
         return Optional.of(waitForQuorum()
+                .or(this::waitForLeavingMembers)
                 .or(this::waitForTurn)
                 .orElseGet(() -> new CompleteLifecycle(
                         Transition.TERMINATING,
@@ -37,6 +38,27 @@ record RootVolume(Member own, ClusterView view, Observation observation, Policy 
         }
         return view.whyAllAreNeeded(observation.group().desiredInstances())
                 .map(needed -> hold("the other members: " + needed, "etcd-aws doctor"));
+    }
+
+    /** Without them, the others may no longer be a quorum. */
+    private Optional<Decision> waitForLeavingMembers() {
+        return view.voters().stream()
+                .filter(voter -> observation
+                        .instanceOf(voter)
+                        .filter(Instance::isLeaving)
+                        .isPresent())
+                .findFirst()
+                .map(voter -> hold(voter + " to leave the cluster", "etcd-aws doctor"));
+    }
+
+    /** Another instance that is released, and reboots at any moment. No member leaves meanwhile if it can wait. */
+    static Optional<Instance> rebooting(Observation observation) {
+        return observation
+                .otherInstances()
+                .filter(other -> other.lifecycle()
+                        .filter(LifecycleState::rebootsWithNewRootVolume)
+                        .isPresent())
+                .findFirst();
     }
 
     /** Of those that wait, the lowest id goes first. After a while, the group's answer shows one that has gone just before. */

@@ -100,12 +100,24 @@ class LifecycleTest {
             a leader, ReplacingRootVolume:Wait; c voter    | 1m | hold terminating     | root volume of i-0000000a
             a leader; c voter, ReplacingRootVolume:Proceed | 1m | hold terminating     | root volume of i-0000000c
             a leader; c voter                              | 2s | hold terminating     | another instance goes first
+            a leader; c voter, Terminating:Wait            | 1m | hold terminating     | i-0000000c to leave the cluster
             a leader; c voter silent                       | 1m | hold terminating     | a quorum of healthy voters
             a leader                                       | 1m | hold terminating     | grow the group to three
             """)
     void rootVolumesAreReplacedOneAtATimeBesideAQuorum(String others, String waited, String decided, String reason) {
         Scene scene = Scene.running("b", "b voter, ReplacingRootVolume:Wait").nodes(others.split("; "));
         assertDecides("replace-root-volume", decided, reason, scene.set("lifecycle-for", waited));
+    }
+
+    @Test
+    void noVoterLeavesWhileAnotherRebootsWithANewRootVolume() {
+        Scene scene =
+                Scene.running("c", "a leader", "b voter, ReplacingRootVolume:Proceed", "c voter, Terminating:Wait");
+        assertDecides(
+                "leave-cluster",
+                "hold terminating",
+                "i-0000000b reboots",
+                scene.notice(Kind.TERMINATING).desired(2));
     }
 
     @Test

@@ -210,7 +210,10 @@ final class AwsModel {
 
     /** Replaces the root volume after the terminate hook. The instance reboots, and waits at the launch hook. */
     void replaceRootVolume(SimulatedInstance machine, Runnable reboot) {
-        if (!machine.lifecycle.equals("InService") || !world.plan.has(Option.HOOKS)) {
+        // AWS refuses this in a group with a warm pool.
+        if (!machine.lifecycle.equals("InService")
+                || !world.plan.has(Option.HOOKS)
+                || world.plan.has(Option.WARM_POOL)) {
             return;
         }
         String proceeds = "ReplacingRootVolume:Proceed";
