@@ -31,8 +31,8 @@ class RelaunchTest {
     @ParameterizedTest
     @CsvSource({
         "true, true",
-        "chown nobody ., false",
-        "chown nobody a.jsa, false",
+        "chown 64999 ., false",
+        "chown 64999 a.jsa, false",
         "chmod g+w ., false",
         "chmod o+w a.jsa, false",
         "mv a.jsa b; ln -s b a.jsa, false"
