@@ -32,18 +32,23 @@ finish() { # NAME
     local code=0
     wait "${jobs_by_name[$1]}" || code=$?
     unset "jobs_by_name[$1]"
-    say "the output of: $1"
-    cat "$parts/$1.log"
+    show_output "$1"
     return "$code"
 }
 
-# Stops the parts that still run. Fails if a part has failed.
+show_output() { # NAME
+    say "the output of: $1"
+    cat "$parts/$1.log"
+}
+
+# Stops the parts that still run, and shows what they have printed. Fails if a part has failed.
 summarize() {
     local code=$? name
     for name in "${!jobs_by_name[@]}"; do
         if kill -- "-${jobs_by_name[$name]}" 2>/dev/null; then printf '%-7s %5s    %s\n' stopped "" "$name" >>"$parts/summary"; fi
     done
     wait
+    for name in "${!jobs_by_name[@]}"; do show_output "$name"; done
     if grep -q ^FAILED "$parts/summary" && ((code == 0)); then code=1; fi
     say "summary (some parts ran side by side)"
     cat "$parts/summary"

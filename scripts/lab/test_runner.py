@@ -51,6 +51,14 @@ class RunnerTest(DirectoryTest):
         ):
             self.assertEqual(expected, sorted(re.findall(r"(?m)^(test_\w+) \(", self.deploy(name, code=code))), name)
 
+    def test_aRunThatEndsEarlyShowsTheOutputOfAPartThatRanBesideIt(self) -> None:
+        script = f"""set -e; source {SCRIPTS}/lab/parts.sh
+            beside() {{ echo "the cause"; touch {self.directory}/done; }}
+            aside side beside
+            until [[ -e {self.directory}/done ]]; do sleep 0.1; done
+            part build false"""
+        self.assertRegex(run("bash", "-c", script, code=1), r"(?s)the output of: side\nthe cause.*FAILED .* build")
+
     def test_anUnknownNameIsRefused(self) -> None:
         for name in ("test_on", "GoodTest.test_fails", "page", "goo", ""):
             self.assertIn(f"there is no job or test '{name}'", self.deploy(name, code=2))
