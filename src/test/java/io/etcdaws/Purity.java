@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

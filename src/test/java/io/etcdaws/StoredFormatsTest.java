@@ -2,15 +2,15 @@ package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.ClusterTag.PendingRestore;
-import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceNote;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.SnapshotId;
-import io.etcdaws.peersfile.EtcdData;
+import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterTag.PendingRestore;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.membership.InstanceNote;
 import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshot;

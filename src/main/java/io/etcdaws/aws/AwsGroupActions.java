@@ -2,8 +2,8 @@ package io.etcdaws.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Transition;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

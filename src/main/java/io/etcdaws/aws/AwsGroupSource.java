@@ -1,11 +1,11 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

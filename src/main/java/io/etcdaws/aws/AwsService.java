@@ -3,7 +3,7 @@ package io.etcdaws.aws;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

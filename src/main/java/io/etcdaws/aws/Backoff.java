@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Describe;
+import io.etcdaws.model.Describe;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

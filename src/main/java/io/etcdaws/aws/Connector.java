@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

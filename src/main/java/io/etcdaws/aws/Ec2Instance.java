@@ -1,10 +1,10 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Transition;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -2,10 +2,10 @@ package io.etcdaws.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

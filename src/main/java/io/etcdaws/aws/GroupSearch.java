@@ -1,14 +1,14 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.LifecycleState;
-import io.etcdaws.membership.LifecycleState.Standing;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.LifecycleState;
+import io.etcdaws.model.LifecycleState.Standing;
+import io.etcdaws.model.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +27,7 @@ public interface GroupSource {
     /**
      * The result of a look-up, without lifecycle states.
      *
-     * @param byId every requested id; {@link io.etcdaws.membership.InstanceState#NOT_FOUND} if EC2 does not know it
+     * @param byId every requested id; {@link io.etcdaws.model.InstanceState#NOT_FOUND} if EC2 does not know it
      * @param byAddress only the addresses that belong to an instance
      */
     record Instances(Map<InstanceId, Instance> byId, Map<Address, Instance> byAddress) {

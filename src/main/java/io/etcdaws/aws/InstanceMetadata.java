@@ -1,7 +1,7 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Notice;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Notice;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

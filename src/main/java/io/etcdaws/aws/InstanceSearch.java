@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
 import io.etcdaws.aws.GroupSource.Instances;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.etcdaws.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

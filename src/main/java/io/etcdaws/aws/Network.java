@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.membership.Notice;
+import io.etcdaws.model.Notice;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

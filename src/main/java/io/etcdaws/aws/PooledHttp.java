@@ -1,7 +1,7 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.aws.Connector.Route;
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.membership.EtcdVersion;
+import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.sandbox.SandboxOptions;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.etcdaws.cli;
 
+import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.CredentialsException;
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Conditions;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.peersfile.EtcdData;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.InstanceId;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.LocalFiles;
+import io.etcdaws.rules.doctor.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

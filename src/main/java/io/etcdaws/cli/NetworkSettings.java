@@ -4,7 +4,7 @@ import io.etcdaws.aws.Network;
 import io.etcdaws.aws.ProxyBypass;
 import io.etcdaws.aws.ProxyServer;
 import io.etcdaws.aws.ProxyServer.Login;
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;

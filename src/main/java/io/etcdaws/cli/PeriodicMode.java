@@ -1,6 +1,6 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.membership.Policy.Role;
+import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RunResult;

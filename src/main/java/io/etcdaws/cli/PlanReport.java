@@ -4,13 +4,13 @@ import com.google.gson.JsonObject;
 import io.etcdaws.management.DecisionJson;
 import io.etcdaws.management.Json;
 import io.etcdaws.management.ObservationJson;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.WritePeersFile;
-import io.etcdaws.membership.Describe;
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
 import io.etcdaws.peersfile.InexpressibleException;
 import io.etcdaws.peersfile.PeersFileContent;
 import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.WritePeersFile;
 import java.util.List;
 import java.util.StringJoiner;
 

@@ -1,6 +1,6 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.membership.Describe;
+import io.etcdaws.model.Describe;
 import io.etcdaws.reconcile.ExitCode;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.membership.Describe;
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;

@@ -2,12 +2,12 @@ package io.etcdaws.cli;
 
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.SnapshotId;
-import io.etcdaws.membership.Upgrade;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.LocalDrill;
+import io.etcdaws.rules.doctor.Upgrade;
 import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Snapshot;

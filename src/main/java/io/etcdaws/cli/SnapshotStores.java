@@ -1,6 +1,6 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Observation;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.S3Store;
 import io.etcdaws.snapshot.SnapshotStore;

@@ -2,9 +2,9 @@ package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.PeerState;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.PeerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

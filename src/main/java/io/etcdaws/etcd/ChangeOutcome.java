@@ -1,6 +1,6 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.Member;
+import io.etcdaws.model.Member;
 import java.util.List;
 
 /** How a change of the membership, or of the leader, ended. */

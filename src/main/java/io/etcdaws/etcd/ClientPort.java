@@ -7,7 +7,7 @@ import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.etcd.MembersApi.Dialect;
 import io.etcdaws.etcd.MembersApi.Status;
-import io.etcdaws.membership.PeerState.Api;
+import io.etcdaws.model.PeerState.Api;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

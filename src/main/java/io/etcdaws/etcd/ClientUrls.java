@@ -1,9 +1,9 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.PeerUrl;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;

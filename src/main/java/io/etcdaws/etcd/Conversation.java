@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.etcdaws.etcd.Credentials.Login;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.PeerUrl;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;

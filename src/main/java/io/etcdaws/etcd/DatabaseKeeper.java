@@ -1,14 +1,14 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.Defragmentation;
-import io.etcdaws.membership.Describe;
-import io.etcdaws.membership.MaintenanceStep;
-import io.etcdaws.membership.MaintenanceStep.Nothing;
-import io.etcdaws.membership.MaintenanceStep.Wait;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState.Serving;
-import io.etcdaws.membership.Rule;
-import io.etcdaws.membership.SeenCluster;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.maintenance.MaintenanceStep.Nothing;
+import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
+import io.etcdaws.rules.membership.Rule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalLong;

@@ -1,15 +1,15 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.MaintenanceStep;
-import io.etcdaws.membership.MaintenanceStep.Action;
-import io.etcdaws.membership.MaintenanceStep.TransferLeadership;
-import io.etcdaws.membership.MaintenanceStep.Wait;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.SeenCluster;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.maintenance.MaintenanceStep.Action;
+import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
+import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Takes the steps of a {@link io.etcdaws.membership.Defragmentation}. */
+/** Takes the steps of a {@link io.etcdaws.rules.maintenance.Defragmentation}. */
 public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> endpoints) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

@@ -1,11 +1,11 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.PeerState;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +65,7 @@ public interface EtcdClient {
 
     /**
      * Like {@link #probe}, but may ask only for the status. If that is unchanged, the health and the member list are
-     * assumed to be unchanged, too. See {@link io.etcdaws.membership.Recheck} for what this result is good for.
+     * assumed to be unchanged, too. See {@link io.etcdaws.rules.membership.Recheck} for what this result is good for.
      */
     default CompletionStage<PeerState> recheck(Endpoint peer, PeerState.Serving before, Duration deadline) {
         return probe(peer, deadline);

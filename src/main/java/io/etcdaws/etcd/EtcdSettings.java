@@ -1,7 +1,7 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

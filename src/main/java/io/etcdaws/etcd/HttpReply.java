@@ -1,7 +1,7 @@
 package io.etcdaws.etcd;
 
 import com.google.gson.JsonParseException;
-import io.etcdaws.membership.ClusterId;
+import io.etcdaws.model.ClusterId;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,6 +1,6 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.MemberId;
+import io.etcdaws.model.MemberId;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Member;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

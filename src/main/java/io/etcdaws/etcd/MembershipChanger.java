@@ -1,9 +1,9 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

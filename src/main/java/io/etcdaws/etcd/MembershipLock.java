@@ -2,7 +2,7 @@ package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.membership.Endpoint;
+import io.etcdaws.model.Endpoint;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.JsonParser;
 import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;

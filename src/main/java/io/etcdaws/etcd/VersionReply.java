@@ -1,6 +1,6 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.membership.EtcdVersion;
+import io.etcdaws.model.EtcdVersion;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

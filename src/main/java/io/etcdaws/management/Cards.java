@@ -1,15 +1,15 @@
 package io.etcdaws.management;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Describe;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.LifecycleState;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerState.Serving;
-import io.etcdaws.membership.SeenCluster;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.LifecycleState;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Severity;

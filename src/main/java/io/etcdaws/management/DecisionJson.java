@@ -1,22 +1,22 @@
 package io.etcdaws.management;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.ChangeMembership;
-import io.etcdaws.membership.Decision.CompleteLifecycle;
-import io.etcdaws.membership.Decision.Converged;
-import io.etcdaws.membership.Decision.HoldLifecycle;
-import io.etcdaws.membership.Decision.KeepPeersFile;
-import io.etcdaws.membership.Decision.Refuse;
-import io.etcdaws.membership.Decision.SetAside;
-import io.etcdaws.membership.Decision.StopEtcd;
-import io.etcdaws.membership.Decision.TransferLeadership;
-import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Decision.WaitForOtherNode;
-import io.etcdaws.membership.Decision.WritePeersFile;
-import io.etcdaws.membership.Decision.WriteTag;
-import io.etcdaws.membership.InitialCluster;
+import io.etcdaws.model.InitialCluster;
 import io.etcdaws.reconcile.OldNames;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.ChangeMembership;
+import io.etcdaws.rules.membership.Decision.CompleteLifecycle;
+import io.etcdaws.rules.membership.Decision.Converged;
+import io.etcdaws.rules.membership.Decision.HoldLifecycle;
+import io.etcdaws.rules.membership.Decision.KeepPeersFile;
+import io.etcdaws.rules.membership.Decision.Refuse;
+import io.etcdaws.rules.membership.Decision.SetAside;
+import io.etcdaws.rules.membership.Decision.StopEtcd;
+import io.etcdaws.rules.membership.Decision.TransferLeadership;
+import io.etcdaws.rules.membership.Decision.Wait;
+import io.etcdaws.rules.membership.Decision.WaitForOtherNode;
+import io.etcdaws.rules.membership.Decision.WritePeersFile;
+import io.etcdaws.rules.membership.Decision.WriteTag;
 import java.util.stream.Stream;
 
 /** A decision as JSON, for programs that read plans and the status. */

@@ -1,6 +1,6 @@
 package io.etcdaws.management;
 
-import io.etcdaws.membership.Describe;
+import io.etcdaws.model.Describe;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.etcdaws.management;
 
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.Progress;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.SeenCluster;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.Progress;
 import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
 import io.etcdaws.view.Severity;

@@ -1,7 +1,7 @@
 package io.etcdaws.management;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.PeerState;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.PeerState;
 import java.util.concurrent.CompletionStage;
 
 /** Probes this node's own etcd. */

@@ -1,19 +1,19 @@
 package io.etcdaws.management;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Backups;
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Notice;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Policy.Role;
-import io.etcdaws.membership.Reason;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Notice;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Reason;
 import io.etcdaws.view.Problem;
 import io.etcdaws.view.View;
 import java.time.Duration;

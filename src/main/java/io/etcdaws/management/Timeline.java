@@ -1,12 +1,12 @@
 package io.etcdaws.management;
 
-import io.etcdaws.membership.Backups;
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Reason;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.membership.Reason;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Event;
 import io.etcdaws.view.Event.Topic;

@@ -1,6 +1,6 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.membership.Describe;
+import io.etcdaws.model.Describe;
 import io.etcdaws.peersfile.ChangeCommand.Result;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,21 +1,15 @@
 package io.etcdaws.peersfile;
 
+import io.etcdaws.files.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +19,6 @@ import java.util.Set;
  * created if its parent exists.
  */
 public record FilesystemPeersFile(Path path) implements PeersFile {
-    private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-r--r--");
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
     private static final int MOST_LINKS = 40;
 
@@ -50,14 +43,14 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         if (holds(target, bytes)) {
             return false;
         }
-        replace(target, bytes);
+        AtomicFile.replace(target, bytes);
         syncDirectory(directoryOf(target));
         return true;
     }
 
     @Override
     public void checkWritable() throws IOException {
-        Files.delete(createTemporary(prepare()));
+        Files.delete(AtomicFile.createTemporary(prepare()));
     }
 
     private Path prepare() throws IOException {
@@ -118,41 +111,6 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         } catch (IOException e) {
             // The file is replaced. A write reports any problem.
             return false;
-        }
-    }
-
-    static void replace(Path target, byte[] content) throws IOException {
-        Path temporary = createTemporary(target);
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            Channels.newOutputStream(channel).write(content);
-            Files.setPosixFilePermissions(temporary, FILE_MODE);
-            channel.force(true);
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-    }
-
-    /** Creates a hidden file beside the target. */
-    private static Path createTemporary(Path target) throws IOException {
-        Path directory = directoryOf(target);
-        String prefix = "." + target.getFileName() + ".etcd-aws-";
-        deleteAbandoned(directory, prefix);
-        return Files.createTempFile(directory, prefix, ".tmp");
-    }
-
-    /** Deletes what a crash has left, if possible. Other processes may be writing, but none for an hour. */
-    private static void deleteAbandoned(Path directory, String prefix) {
-        FileTime hourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(
-                directory, file -> String.valueOf(file.getFileName()).startsWith(prefix))) {
-            for (Path file : found) {
-                if (Files.getLastModifiedTime(file).compareTo(hourAgo) < 0) {
-                    Files.deleteIfExists(file);
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            // The next write tries again.
         }
     }
 

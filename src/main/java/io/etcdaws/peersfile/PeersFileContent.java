@@ -1,8 +1,8 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.membership.InitialCluster;
-import io.etcdaws.membership.InitialCluster.Entry;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.InitialCluster;
+import io.etcdaws.model.InitialCluster.Entry;
+import io.etcdaws.model.PeerUrl;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

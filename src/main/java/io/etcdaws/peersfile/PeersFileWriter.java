@@ -1,6 +1,6 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.membership.InitialCluster;
+import io.etcdaws.model.InitialCluster;
 import java.io.IOException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;

@@ -1,4 +1,4 @@
-/** The peers file, its formats, and etcd's data directory. */
+/** The peers file, its formats, its lock, and the command that runs when it changes. */
 @NullMarked
 package io.etcdaws.peersfile;
 

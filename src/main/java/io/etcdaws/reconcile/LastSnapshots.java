@@ -1,9 +1,9 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.LastSnapshot;
-import io.etcdaws.membership.LastSnapshot.Attempt;
-import io.etcdaws.membership.LastSnapshot.Cause;
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.LastSnapshot.Attempt;
+import io.etcdaws.model.LastSnapshot.Cause;
+import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.Reconciler.Command;
 import java.nio.file.FileSystemException;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.PeersFileState;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.PeersFileState;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -2,7 +2,7 @@ package io.etcdaws.reconcile;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.Member;
+import io.etcdaws.model.Member;
 import java.util.List;
 
 /** Members as JSON, with ids as in etcd's logs. */

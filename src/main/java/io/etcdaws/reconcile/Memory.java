@@ -1,11 +1,11 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.Sighting;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Sighting;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,9 +4,9 @@ import static java.util.Map.entry;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Policy;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.Policy;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Rule;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Continuity.Overdue;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.WaitForOtherNode;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.GroupLoss;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.Policy;
-import io.etcdaws.membership.Sighting;
+import io.etcdaws.model.Continuity.Overdue;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Sighting;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.WaitForOtherNode;
+import io.etcdaws.rules.membership.GroupLoss;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

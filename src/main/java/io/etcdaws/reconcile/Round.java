@@ -1,8 +1,8 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.rules.membership.Decision;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

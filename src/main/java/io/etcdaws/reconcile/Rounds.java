@@ -1,12 +1,12 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Conditions;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.reconcile.Reconciler.Command;
+import io.etcdaws.rules.doctor.Conditions;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Rule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Policy;
+import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler.Services;
 import java.time.Instant;

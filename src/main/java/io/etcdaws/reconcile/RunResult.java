@@ -1,13 +1,13 @@
 package io.etcdaws.reconcile;
 
 import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.Refuse;
-import io.etcdaws.membership.Decision.Until;
-import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Describe;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Reason;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Observation;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.Refuse;
+import io.etcdaws.rules.membership.Decision.Until;
+import io.etcdaws.rules.membership.Decision.Wait;
+import io.etcdaws.rules.membership.Reason;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Continuity.TagRefusal;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Hooks;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.LastSnapshot;
-import io.etcdaws.membership.Notice;
+import io.etcdaws.model.Continuity.TagRefusal;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Hooks;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.LastSnapshot;
+import io.etcdaws.model.Notice;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Policy;
-import io.etcdaws.peersfile.EtcdData;
+import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;

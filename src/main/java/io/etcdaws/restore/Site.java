@@ -1,9 +1,9 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;

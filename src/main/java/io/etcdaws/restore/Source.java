@@ -1,7 +1,7 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.DataVersion;
+import io.etcdaws.model.Address;
+import io.etcdaws.rules.backup.DataVersion;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

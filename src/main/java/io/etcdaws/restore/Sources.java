@@ -1,17 +1,17 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.DataVersion;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState.MemberWithData;
-import io.etcdaws.membership.PeerUrl;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.PeerUrl;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Source.Kind;
+import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;

@@ -1,6 +1,6 @@
 package io.etcdaws.snapshot;
 
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.SnapshotId;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.etcdaws.snapshot;
 
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Observation;
 import java.io.IOException;
 
 /** Proves that a snapshot can be restored, without touching the cluster. Blocks. */

@@ -2,7 +2,7 @@ package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.SnapshotId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

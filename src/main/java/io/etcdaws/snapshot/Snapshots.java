@@ -3,10 +3,10 @@ package io.etcdaws.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Retention;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.Retention;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
 import java.io.EOFException;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.aws.AwsFailure.Kind;
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Transition;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.etcdaws.aws;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.InstanceState;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.InstanceState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,7 @@ class Ec2InstanceTest {
         return Stream.of(texts).map(Address::parse).collect(Collectors.toSet());
     }
 
-    private io.etcdaws.membership.Instance read(IpFamily family) {
+    private io.etcdaws.model.Instance read(IpFamily family) {
         return new Ec2Instance(instance.build(), family).toInstance();
     }
 

@@ -1,8 +1,8 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.Calls;
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Notice;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Notice;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

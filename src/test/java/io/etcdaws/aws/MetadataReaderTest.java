@@ -6,7 +6,7 @@ import io.etcdaws.aws.MetadataReader.Identified;
 import io.etcdaws.aws.MetadataReader.MetadataFailed;
 import io.etcdaws.aws.MetadataReader.Read;
 import io.etcdaws.aws.MetadataReader.Reply;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Node;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;

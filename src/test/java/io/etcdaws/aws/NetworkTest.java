@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.TestProxy;
 import io.etcdaws.etcd.PemFixtures;
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

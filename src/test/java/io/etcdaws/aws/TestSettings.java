@@ -1,9 +1,9 @@
 package io.etcdaws.aws;
 
 import io.etcdaws.cli.Defaults;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Node;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Node;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.etcd.EtcdSettings;
-import io.etcdaws.membership.Policy;
+import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.reconcile.ReconcileSettings;
 import java.lang.reflect.Constructor;

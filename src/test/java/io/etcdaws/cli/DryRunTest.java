@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;

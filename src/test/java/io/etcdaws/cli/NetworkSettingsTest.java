@@ -9,7 +9,7 @@ import io.etcdaws.aws.Network;
 import io.etcdaws.aws.ProxyServer;
 import io.etcdaws.aws.ProxyServer.Login;
 import io.etcdaws.etcd.PemFixtures;
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.etcdaws.cli.Settings.DataDirectoryPart;
+import io.etcdaws.datadir.EtcdData.Origin;
 import io.etcdaws.etcd.EtcdSettings;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.peersfile.EtcdData.Origin;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

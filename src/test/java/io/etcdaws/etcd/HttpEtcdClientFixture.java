@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerState.Rejected;
-import io.etcdaws.membership.PeerState.Serving;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Serving;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

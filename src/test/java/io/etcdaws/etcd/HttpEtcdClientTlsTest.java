@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.PeerState;
-import io.etcdaws.membership.PeerState.Serving;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.membership.MemberId;
+import io.etcdaws.model.MemberId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

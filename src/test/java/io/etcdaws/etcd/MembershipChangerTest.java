@@ -14,7 +14,7 @@ import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.MembershipChanger.Apply;
 import io.etcdaws.etcd.MembershipChanger.TransferLeadership;
-import io.etcdaws.membership.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Remove;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;

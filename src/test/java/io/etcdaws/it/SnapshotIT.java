@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
 import io.etcdaws.cli.Defaults;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.snapshot.S3Store;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotStore;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.peersfile.EtcdData;
 import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
-import io.etcdaws.membership.Describe;
+import io.etcdaws.model.Describe;
 import io.etcdaws.peersfile.ChangeCommand.Result;
 import io.etcdaws.peersfile.ChangeCommandRunner.Command;
 import io.etcdaws.peersfile.ChangeCommandRunner.Execute;

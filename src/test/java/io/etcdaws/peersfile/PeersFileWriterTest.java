@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.cli.Defaults;
-import io.etcdaws.membership.InitialCluster;
-import io.etcdaws.membership.InitialCluster.Entry;
-import io.etcdaws.membership.InitialCluster.State;
+import io.etcdaws.model.InitialCluster;
+import io.etcdaws.model.InitialCluster.Entry;
+import io.etcdaws.model.InitialCluster.State;
 import io.etcdaws.peersfile.PeersFileWriter.CheckWritable;
 import io.etcdaws.peersfile.PeersFileWriter.Command;
 import io.etcdaws.peersfile.PeersFileWriter.Result;

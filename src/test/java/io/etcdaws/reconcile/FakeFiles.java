@@ -1,8 +1,8 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.InstanceId;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InstanceId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Calls;
 import io.etcdaws.aws.GroupActions;
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Transition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

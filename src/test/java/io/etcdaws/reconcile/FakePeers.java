@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.EtcdClient;
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Endpoint;
-import io.etcdaws.membership.PeerState;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.PeerState;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,12 +5,12 @@ import static io.etcdaws.Samples.group;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.Sighting;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Sighting;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.etcdaws.released;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.InitialCluster;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.InitialCluster;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.PeerUrl;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -1,14 +1,14 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.LifecycleState;
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.LifecycleState;
+import io.etcdaws.model.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

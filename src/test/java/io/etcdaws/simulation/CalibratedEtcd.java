@@ -1,9 +1,9 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerUrl;
 import java.util.List;
 import java.util.stream.Collectors;
 

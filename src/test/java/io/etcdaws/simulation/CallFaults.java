@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Group;
-import io.etcdaws.membership.Instance;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.BootstrapIds;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.InitialCluster;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.MembershipChange.Add;
-import io.etcdaws.membership.MembershipChange.Promote;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.InitialCluster;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.PeerUrl;
+import io.etcdaws.rules.membership.BootstrapIds;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import java.util.ArrayList;
 import java.util.HashMap;

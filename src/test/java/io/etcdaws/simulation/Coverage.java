@@ -1,11 +1,11 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Decider;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Policy;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.membership.Decider;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Rule;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.DataDirectory;
-import io.etcdaws.membership.InstanceId;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InstanceId;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.reconcile.LocalFiles;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.PeerUrl;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Decision.WritePeersFile;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.PeerState.MemberWithData;
-import io.etcdaws.membership.PeerUrl;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.PeerUrl;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.membership.Decision.WritePeersFile;
+import io.etcdaws.rules.membership.Rule;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import java.util.HashMap;
 import java.util.HashSet;

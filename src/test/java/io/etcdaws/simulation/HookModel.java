@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.HashMap;
 import java.util.Map;

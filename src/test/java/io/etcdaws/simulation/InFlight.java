@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.MembershipChange;
 
 /** A change of the membership that a copy of the program has sent. */
 record InFlight(Program program, MembershipChange change, Address via, long sentAt) {

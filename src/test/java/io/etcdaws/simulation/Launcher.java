@@ -1,10 +1,10 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.BootstrapIds;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.PeerUrl;
+import io.etcdaws.rules.membership.BootstrapIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

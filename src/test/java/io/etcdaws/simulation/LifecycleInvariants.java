@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Transition;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.EnumSet;

@@ -1,8 +1,8 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

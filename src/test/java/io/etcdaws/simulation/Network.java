@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
+import io.etcdaws.model.Address;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.Condition;
-import io.etcdaws.membership.Decision;
-import io.etcdaws.membership.Decision.Refuse;
-import io.etcdaws.membership.Decision.Until;
-import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Decision.Refuse;
+import io.etcdaws.rules.membership.Decision.Until;
+import io.etcdaws.rules.membership.Decision.Wait;
+import io.etcdaws.rules.membership.Rule;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterView;
-import io.etcdaws.membership.Decision.Wait;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.Rule;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Member;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.membership.Decision.Wait;
+import io.etcdaws.rules.membership.Rule;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.ClusterTag;
-import io.etcdaws.membership.Decision.Refuse;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.Observation;
-import io.etcdaws.membership.Restoring;
-import io.etcdaws.membership.Restoring.Start;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.rules.membership.Decision.Refuse;
+import io.etcdaws.rules.membership.Restoring;
+import io.etcdaws.rules.membership.Restoring.Start;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import io.etcdaws.simulation.Plan.Option;
 import java.time.Instant;

@@ -1,15 +1,15 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.Announcements;
-import io.etcdaws.membership.Announcements.Rebalance;
-import io.etcdaws.membership.Announcements.SpotAction;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.InstanceState;
-import io.etcdaws.membership.MemberId;
-import io.etcdaws.membership.Node;
-import io.etcdaws.membership.Notice;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Notice;
+import io.etcdaws.model.PeerUrl;
+import io.etcdaws.rules.membership.Announcements;
+import io.etcdaws.rules.membership.Announcements.Rebalance;
+import io.etcdaws.rules.membership.Announcements.SpotAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

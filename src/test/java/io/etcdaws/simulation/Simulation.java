@@ -1,18 +1,18 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Address;
-import io.etcdaws.membership.BootstrapIds;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.Decision.Converged;
-import io.etcdaws.membership.Instance;
-import io.etcdaws.membership.InstanceId;
-import io.etcdaws.membership.Member;
-import io.etcdaws.membership.MembershipChange.Remove;
-import io.etcdaws.membership.PeerUrl;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.PeerUrl;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RunResult;
+import io.etcdaws.rules.membership.BootstrapIds;
+import io.etcdaws.rules.membership.Decision.Converged;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;

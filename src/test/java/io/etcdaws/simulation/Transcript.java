@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Observation;
+import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.Round;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation;
 
-import io.etcdaws.membership.Transition;
+import io.etcdaws.model.Transition;
 import java.util.Optional;
 
 /** Models a warm pool that reuses instances on scale-in, and stops them. The group's answers list its instances only to themselves. */

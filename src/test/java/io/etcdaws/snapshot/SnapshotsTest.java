@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.membership.ClusterId;
-import io.etcdaws.membership.SnapshotId;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

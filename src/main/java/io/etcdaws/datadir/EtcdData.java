@@ -1,0 +1,271 @@
+package io.etcdaws.datadir;
+
+import io.etcdaws.files.AtomicFile;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DataDirectory.Content;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.rules.membership.InstanceNote;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * etcd's data on this node: whose it is, and which instance wrote it. An empty directory leads to the removal of a
+ * member, so every doubt counts as unknown.
+ */
+public final class EtcdData {
+    private static final String MEMBER = "member";
+    private static final DateTimeFormatter DATED =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    /**
+     * What the directory contains.
+     *
+     * @param warning why the data cannot be examined, for the operator
+     */
+    public record Inspection(DataDirectory directory, Optional<String> warning) {}
+
+    /** Who has named the directory. This decides whether one without data is empty. */
+    public enum Origin {
+        /** Nobody. The data may be anywhere. */
+        DEFAULT,
+        /** etcd's own variable. A container may have inherited it without the directory. */
+        ETCD_VARIABLE,
+        /** The operator, in a setting of etcd-aws. */
+        SETTING
+    }
+
+    private final Path path;
+    private final Origin origin;
+    private final Path member;
+    private final Path log;
+
+    /**
+     * Creates the data of a directory.
+     *
+     * @param log the directory of the write-ahead log, if it is another one
+     */
+    public EtcdData(Path path, Origin origin, Optional<Path> log) {
+        this.path = path;
+        this.origin = origin;
+        this.member = path.resolve(MEMBER);
+        this.log = log.orElseGet(() -> member.resolve("wal"));
+    }
+
+    /**
+     * The directory holds data if it contains {@code member} or a write-ahead log. It is empty if it is known to be
+     * etcd's and it, and its subdirectories, contain neither, or only the files of an etcd that exited before it became a
+     * member.
+     */
+    public Inspection inspect() {
+        try {
+            WriteAheadLog wal = WriteAheadLog.in(log);
+            if (!wal.isEmpty()) {
+                return found(Content.HOLDS_DATA, wal.identity());
+            }
+            if (!Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+                return inspectWithoutMember();
+            }
+            if (!maySeeLog()) {
+                return found(Content.HOLDS_DATA, Optional.empty());
+            }
+            return UnusedDatabase.isAllIn(member) ? foundNothing() : found(Content.WITHOUT_LOG, Optional.empty());
+        } catch (NoSuchFileException e) {
+            return missing();
+        } catch (NotDirectoryException e) {
+            return unknown("is not a directory. Set etcd.data-dir to the one that etcd uses");
+        } catch (AccessDeniedException e) {
+            return unknown("is not readable. Run etcd-aws as root or as the user of etcd");
+        } catch (IOException e) {
+            return unknown("cannot be read: " + e);
+        }
+    }
+
+    /** Only the user of etcd can see the log. */
+    private boolean maySeeLog() {
+        return !log.startsWith(member) || !Files.isDirectory(member) || Files.isExecutable(member);
+    }
+
+    private Inspection found(Content content, Optional<Identity> identity) {
+        return new Inspection(withNote(new DataDirectory(content, identity, Optional.empty())), Optional.empty());
+    }
+
+    private Inspection foundNothing() {
+        // A read-only directory may be a mount point in a container's image.
+        if (origin == Origin.ETCD_VARIABLE && !Files.isWritable(path)) {
+            return unknown(
+                    "of ETCD_DATA_DIR is missing or read-only here, so a lost disk is not recognized. If etcd-aws"
+                            + " sees the same files as etcd, set ETCD_AWS_ETCD_DATA_DIR, too");
+        }
+        return origin == Origin.DEFAULT
+                ? new Inspection(DataDirectory.UNKNOWN, Optional.empty())
+                : found(Content.EMPTY, Optional.empty());
+    }
+
+    private Inspection unknown(String problem) {
+        return new Inspection(DataDirectory.UNKNOWN, Optional.of("the data directory " + path + " " + problem));
+    }
+
+    private DataDirectory withNote(DataDirectory data) {
+        try {
+            return InstanceNote.read(readNote(), data);
+        } catch (AccessDeniedException e) {
+            return data.withUnreadableNote("is not readable for the user " + System.getProperty("user.name"));
+        } catch (IOException e) {
+            return data.withUnreadableNote("cannot be read (" + e.getMessage() + ")");
+        }
+    }
+
+    private String readNote() throws IOException {
+        try {
+            return new String(Files.readAllBytes(path.resolve(InstanceNote.FILE)), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException e) {
+            return "";
+        }
+    }
+
+    private Inspection inspectWithoutMember() throws IOException {
+        // Listing it distinguishes a missing directory from one that is not accessible.
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+            for (Path child : children) {
+                if (child.endsWith(MEMBER)) {
+                    return found(Content.HOLDS_DATA, Optional.empty());
+                }
+                if (mayHoldMember(child)) {
+                    return unknown(
+                            "contains no data, but " + child + " may. Set etcd.data-dir to the one that etcd uses");
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return foundNothing();
+    }
+
+    private static boolean mayHoldMember(Path child) {
+        // Every ext4 file system has a lost+found that only root can read.
+        return Files.isDirectory(child)
+                && !child.endsWith("lost+found")
+                && !Files.notExists(child.resolve(MEMBER), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private Inspection missing() {
+        if (Files.isSymbolicLink(path)) {
+            return unknown("is a broken symbolic link. Is its disk mounted?");
+        }
+        return foundNothing();
+    }
+
+    /**
+     * Writes the note, so that copies of this data can be recognized. Does nothing if the directory is missing or not
+     * writable, or if it has a note that cannot be read.
+     */
+    public void claim(InstanceId instance) {
+        if (!Files.isDirectory(path)) {
+            return;
+        }
+        try {
+            // The note also covers a member that starts now.
+            Optional<Identity> identity = WriteAheadLog.in(log).identity();
+            String note = InstanceNote.text(instance, identity) + "\n";
+            DataDirectory data = identity.map(ids -> DataDirectory.of(ids.member(), ids.cluster()))
+                    .orElse(DataDirectory.UNIDENTIFIED);
+            if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
+                // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
+                AtomicFile.replace(path.resolve(InstanceNote.FILE), note.getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            // Without a note, etcd-aws asks the peers before the next start.
+        }
+    }
+
+    /** Whether an etcd runs with this data. */
+    public boolean isInUse() throws IOException {
+        return WriteAheadLog.in(log).isOpen();
+    }
+
+    /**
+     * Stops the etcd that runs with this data.
+     *
+     * @return whether none runs with it any more
+     */
+    public boolean endEtcd() throws IOException {
+        return !isInUse() || EtcdProcess.end(log);
+    }
+
+    /** The options of the etcd that uses the data, such as {@code data-dir}; empty if it does not run or belongs to another user. */
+    public Set<String> optionsOfEtcd() {
+        try {
+            return EtcdProcess.options(log);
+        } catch (IOException e) {
+            return Set.of();
+        }
+    }
+
+    /** Whether the latest state that etcd has saved holds keys of the v2 API, which only releases before 3.6 read. */
+    public boolean hasV2Keys() {
+        try (Stream<Path> states = Files.list(member.resolve("snap"))) {
+            Optional<Path> latest =
+                    states.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder());
+            return latest.isPresent()
+                    && Files.readString(latest.get(), StandardCharsets.ISO_8859_1)
+                            .contains("\"Path\":\"/1/");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Renames the data with a date. Continues an interrupted run.
+     *
+     * @return the new path
+     * @throws IOException if etcd is running or the rename fails
+     */
+    public Path setAside(Instant now) throws IOException {
+        if (isInUse()) {
+            throw new IOException("etcd is using it. Stop etcd first");
+        }
+        Path kept = path.resolve(MEMBER + ".old-" + DATED.format(now));
+        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+            Files.move(member, kept, StandardCopyOption.ATOMIC_MOVE);
+        }
+        // A separate log directory may be a mount point, which cannot be renamed.
+        if (!log.startsWith(member) && !WriteAheadLog.in(log).isEmpty()) {
+            moveFiles(log, Files.createDirectories(log.resolve("old-" + DATED.format(now))));
+        }
+        return kept;
+    }
+
+    /** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
+    public void adopt(Path prepared, InstanceId instance) throws IOException {
+        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(member + " exists; an etcd has started meanwhile");
+        }
+        Files.move(prepared, member, StandardCopyOption.ATOMIC_MOVE);
+        claim(instance);
+    }
+
+    private static void moveFiles(Path from, Path to) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, file -> !Files.isDirectory(file))) {
+            for (Path file : files) {
+                Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.FoundClusters.Kind;
+import io.etcdaws.model.PeerState.HoldsData;
+import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the cluster in the answers of the peers, and the member list to trust. */
+public final class ClusterFinder {
+    private ClusterFinder() {}
+
+    public static FoundClusters find(Observation observation) {
+        // Sorted, so that the same observation always gives the same result.
+        Map<Address, PeerState> peers = new TreeMap<>(observation.peers());
+        Set<ClusterId> own = clustersOfTheGroup(observation);
+        List<PeerState> answers = peers.values().stream()
+                .filter(state -> state.reportedCluster().map(own::contains).orElse(true))
+                .toList();
+        List<Serving> healthy =
+                only(answers, Serving.class).filter(Serving::healthy).toList();
+        return healthy.isEmpty() ? findWithoutQuorum(answers, peers) : findWithQuorum(healthy, peers);
+    }
+
+    /**
+     * The clusters on the group's own addresses, except replaced ones. Until the replacement has formed, the old
+     * cluster may still return.
+     */
+    public static Set<ClusterId> clustersOfTheGroup(Observation observation) {
+        Set<ClusterId> clusters = new HashSet<>(observation.group().clusters(observation.peers(), observation.self()));
+        observation.tag().filter(tag -> !tag.forming()).ifPresent(tag -> clusters.removeIf(tag::replaces));
+        return clusters;
+    }
+
+    /** The cluster of an etcd that runs but has had no quorum since its start. */
+    public static Optional<ClusterId> waitsFor(PeerState state) {
+        if (state instanceof PeerState.Forming forming) {
+            return Optional.of(forming.cluster());
+        }
+        return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
+    }
+
+    private static FoundClusters findWithQuorum(List<Serving> healthy, Map<Address, PeerState> peers) {
+        List<ClusterId> ids = healthy.stream().map(Serving::cluster).distinct().toList();
+        if (ids.size() > 1) {
+            return new FoundClusters(Kind.SEVERAL_WITH_QUORUM, ids, Optional.empty());
+        }
+        Optional<ClusterView> view = leader(healthy)
+                .or(() -> agreedByMajority(healthy))
+                .map(source -> view(source.cluster(), source.members(), source.leader(), peers));
+        return new FoundClusters(view.isPresent() ? Kind.QUORUM : Kind.NO_RELIABLE_LIST, ids, view);
+    }
+
+    /** The leader with the latest term, because a former leader may not have noticed that it was replaced. */
+    private static Optional<Serving> leader(List<Serving> healthy) {
+        List<Serving> leaders = healthy.stream().filter(Serving::leads).toList();
+        long term = leaders.stream().mapToLong(Serving::term).max().orElse(0);
+        return firstIfAllAgree(leaders.stream()
+                .filter(source -> source.term() == term)
+                .filter(source ->
+                        source.members().stream().anyMatch(member -> member.id().equals(source.self())))
+                .toList());
+    }
+
+    /** The first source, if all sources list the same members. */
+    private static Optional<Serving> firstIfAllAgree(List<Serving> sources) {
+        return sources.stream()
+                .findFirst()
+                .filter(first -> sources.stream().allMatch(source -> sameMembers(source.members(), first.members())));
+    }
+
+    private static Optional<Serving> agreedByMajority(List<Serving> healthy) {
+        return firstIfAllAgree(healthy.stream()
+                .filter(it -> hasMajority(it.members(), healthy))
+                .toList());
+    }
+
+    private static boolean hasMajority(List<Member> list, List<Serving> healthy) {
+        List<MemberId> voters =
+                list.stream().filter(Member::voter).map(Member::id).toList();
+        Stream<Serving> agreeing = healthy.stream().filter(peer -> sameMembers(peer.members(), list));
+        long votes =
+                agreeing.map(Serving::self).filter(voters::contains).distinct().count();
+        return votes >= ClusterView.quorumOf(voters.size());
+    }
+
+    public static boolean sameMembers(List<Member> one, List<Member> other) {
+        return one.size() == other.size() && new HashSet<>(one).equals(new HashSet<>(other));
+    }
+
+    private static FoundClusters findWithoutQuorum(List<PeerState> answers, Map<Address, PeerState> peers) {
+        List<ClusterId> ids = only(answers, MemberWithData.class)
+                .map(MemberWithData::cluster)
+                .distinct()
+                .toList();
+        if (ids.size() != 1) {
+            return new FoundClusters(ids.isEmpty() ? Kind.NOTHING : Kind.SEVERAL_WITHOUT_QUORUM, ids, Optional.empty());
+        }
+        List<Member> members = only(answers, Serving.class)
+                .filter(peer -> !peer.members().isEmpty())
+                .max(Comparator.comparingLong(Serving::term).thenComparingLong(Serving::index))
+                .map(Serving::members)
+                .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
+                .orElse(List.of());
+        return new FoundClusters(Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers)));
+    }
+
+    private static ClusterView view(
+            ClusterId id, List<Member> members, Optional<MemberId> leader, Map<Address, PeerState> peers) {
+        Map<MemberId, PeerState> states = new HashMap<>();
+        members.forEach(member -> states.put(member.id(), stateOf(member, id, peers)));
+        Set<MemberId> moved = members.stream()
+                .filter(member -> hasMoved(member, id, peers))
+                .map(Member::id)
+                .collect(Collectors.toSet());
+        return new ClusterView(id, members, leader, states, moved);
+    }
+
+    /** Whether a member serves at another address than its peer URLs say. */
+    private static boolean hasMoved(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
+        return whereItServes(member.id(), cluster, peers).isPresent()
+                && member.peerUrls().stream()
+                        .map(PeerUrl::host)
+                        .noneMatch(host -> host.isName() || isMember(peers.get(host), member.id(), cluster));
+    }
+
+    public static boolean isMember(@Nullable PeerState state, MemberId member, ClusterId cluster) {
+        return state instanceof Serving serving
+                && serving.self().equals(member)
+                && serving.cluster().equals(cluster);
+    }
+
+    /** The state of a member, wherever it serves. Otherwise any state at its peer URLs that does not prove it absent. */
+    private static PeerState stateOf(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
+        return whereItServes(member.id(), cluster, peers)
+                .<PeerState>map(peers::get)
+                .orElseGet(() -> stateAtItsUrls(member, cluster, peers));
+    }
+
+    /** The address at which an etcd answers with this member's id. It may differ from the peer URL. */
+    public static Optional<Address> whereItServes(MemberId member, ClusterId cluster, Map<Address, PeerState> peers) {
+        return peers.entrySet().stream()
+                .filter(peer -> isMember(peer.getValue(), member, cluster))
+                .map(Map.Entry::getKey)
+                .min(Comparator.naturalOrder());
+    }
+
+    private static PeerState stateAtItsUrls(Member member, ClusterId cluster, Map<Address, PeerState> peers) {
+        List<PeerState> seen = member.peerUrls().stream()
+                .map(url -> peers.getOrDefault(url.host(), Silent.NOT_ASKED))
+                .map(state -> asSeenOf(member, cluster, state))
+                .toList();
+        return seen.stream()
+                .filter(state -> !isUnresponsive(state))
+                .findFirst()
+                .or(() -> seen.stream().filter(Silent.class::isInstance).findFirst())
+                .orElseGet(NotServing::new);
+    }
+
+    /**
+     * Whether a probe found no etcd. Silence counts, because the address of a terminated instance does not refuse
+     * connections. An address that was not probed does not count.
+     */
+    public static boolean isUnresponsive(PeerState state) {
+        return state instanceof NotServing || (state instanceof Silent && !state.equals(Silent.NOT_ASKED));
+    }
+
+    private static PeerState asSeenOf(Member member, ClusterId cluster, PeerState state) {
+        // If another instance has the address now, another member answers there.
+        boolean anotherMember = state instanceof Serving && !isMember(state, member.id(), cluster);
+        return anotherMember ? new NotServing() : state;
+    }
+
+    private static <T> Stream<T> only(Collection<PeerState> states, Class<T> type) {
+        return states.stream().filter(type::isInstance).map(type::cast);
+    }
+}

@@ -1,0 +1,194 @@
+package io.etcdaws.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The tag on the auto scaling group that names its cluster. The text is {@code CLUSTER}, or {@code
+ * CLUSTER replaces OLD OLDER} after the operator gave clusters up. It begins with {@code forming} until the new cluster
+ * serves. While a snapshot is being restored, it is {@code restoring CLUSTER on INSTANCE fenced INSTANCE INSTANCE
+ * replaces OLD}; with {@code replacing}, that may end a cluster that serves.
+ *
+ * @param cluster the cluster's id, a name that an operator wrote, or the whole text if it is not {@link #isReadable readable}
+ * @param replaced the clusters whose data must not be used any more, the latest first
+ * @param forming whether the cluster has not served yet
+ * @param restore the restore that is under way; the cluster is then forming, too
+ */
+public record ClusterTag(String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
+    private static final String FORMING = "forming ";
+    private static final String RESTORING = "restoring ";
+    private static final String REPLACING = "replacing ";
+    private static final String ON = " on ";
+    private static final String FENCED = " fenced ";
+    private static final String REPLACES = " replaces ";
+
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{1,16}");
+    private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]+");
+
+    /** Marks a later format, see docs/formats.md. */
+    private static final Pattern VERSION = Pattern.compile("(^|\\s)v[0-9]+(\\s|$)");
+
+    /** Text with an id, or with one of the words that a tag begins with, is more than an operator's name for a cluster. */
+    private static final Pattern MORE_THAN_A_NAME =
+            Pattern.compile("[0-9a-f]{12}|^([0-9a-f]+|forming|restoring|replacing)\\s");
+
+    /** The longest value of a tag. */
+    private static final int LONGEST = 256;
+
+    /**
+     * A restore that is under way.
+     *
+     * @param on the instance that restores the snapshot
+     * @param fenced the instances that have confirmed that they hold no old data
+     * @param replace whether the operator wants it although a cluster serves
+     */
+    public record PendingRestore(InstanceId on, List<InstanceId> fenced, boolean replace) {
+        public PendingRestore {
+            fenced = fenced.stream().distinct().sorted().toList();
+        }
+
+        @Override
+        public String toString() {
+            return on + (fenced.isEmpty() ? "" : FENCED + joined(fenced));
+        }
+
+        private static Optional<PendingRestore> parse(String text, boolean replace) {
+            List<Optional<InstanceId>> ids = Stream.of(text.replace(FENCED, " ").split(" "))
+                    .map(InstanceId::fromName)
+                    .toList();
+            return ids.stream().allMatch(Optional::isPresent)
+                    ? Optional.of(new PendingRestore(
+                            ids.get(0).orElseThrow(),
+                            ids.stream().skip(1).flatMap(Optional::stream).toList(),
+                            replace))
+                    : Optional.empty();
+        }
+    }
+
+    /** The oldest of the replaced clusters are forgotten if a tag cannot hold them all. */
+    public ClusterTag {
+        List<String> kept = new ArrayList<>(
+                replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
+        while (kept.size() > 1 && text(cluster, kept, forming, restore).length() > LONGEST) {
+            kept.remove(kept.size() - 1);
+        }
+        replaced = List.copyOf(kept);
+    }
+
+    /** The tag of a first cluster. */
+    public static ClusterTag of(ClusterId cluster) {
+        return new ClusterTag(cluster.toString(), List.of(), false, Optional.empty());
+    }
+
+    /** Reads the tag's value. Of one that is not {@link #isReadable readable}, no part is interpreted. */
+    public static ClusterTag parse(String text) {
+        ClusterTag tag = split(text.strip());
+        return tag.isReadable() ? tag : new ClusterTag(text.strip(), List.of(), false, Optional.empty());
+    }
+
+    /** Whether it has a format that this version knows. */
+    public boolean isReadable() {
+        boolean isName = WORD.matcher(cluster).matches()
+                || !MORE_THAN_A_NAME.matcher(cluster).find();
+        return (forming ? ID.matcher(cluster).matches() : isName)
+                && !VERSION.matcher(toString()).find();
+    }
+
+    private static ClusterTag split(String text) {
+        int at = text.indexOf(REPLACES);
+        String present = at < 0 ? text : text.substring(0, at);
+        List<String> replaced = at < 0
+                ? List.of()
+                : List.of(text.substring(at + REPLACES.length()).trim().split(" +"));
+        int on = present.indexOf(ON);
+        boolean replace = present.startsWith(REPLACING);
+        if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {
+            Optional<PendingRestore> restore = PendingRestore.parse(present.substring(on + ON.length()), replace);
+            if (restore.isPresent()) {
+                return new ClusterTag(present.substring(RESTORING.length(), on), replaced, true, restore);
+            }
+        }
+        boolean forming = present.startsWith(FORMING);
+        return new ClusterTag(
+                forming ? present.substring(FORMING.length()) : present, replaced, forming, Optional.empty());
+    }
+
+    public boolean names(ClusterId id) {
+        return cluster.equals(id.toString());
+    }
+
+    /** Whether the data of that cluster must not be used any more. During a restore, only the restored data may be used. */
+    public boolean replaces(ClusterId id) {
+        return replaced.contains(id.toString()) || (restore.isPresent() && !names(id));
+    }
+
+    /** How many clusters came after this one: 0 for the present one. */
+    public int successorsOf(ClusterId id) {
+        int at = replaced.indexOf(id.toString());
+        return names(id) ? 0 : at < 0 ? Integer.MAX_VALUE : at + 1;
+    }
+
+    /** The cluster that this one replaced. */
+    public Optional<String> predecessor() {
+        return replaced.stream().findFirst();
+    }
+
+    /** The tag of the cluster that replaces this one. */
+    public ClusterTag replacedBy(ClusterId successor) {
+        return new ClusterTag(successor.toString(), replacedAnd(cluster), false, Optional.empty());
+    }
+
+    /**
+     * The tag of a cluster that forms instead of this one. If this one still says "forming", its data stays valid: without
+     * periodic mode, the tag says so even after the cluster has served for months.
+     *
+     * @param givenUp the cluster whose data is given up. All nodes derive the new cluster's token from it
+     */
+    public ClusterTag formingInstead(ClusterId successor, String givenUp) {
+        return new ClusterTag(successor.toString(), replacedAnd(givenUp), true, Optional.empty());
+    }
+
+    private List<String> replacedAnd(String latest) {
+        return Stream.concat(Stream.of(latest), replaced.stream()).toList();
+    }
+
+    /**
+     * With an instance that has confirmed that it holds no old data. Those that have left the group are forgotten, because a tag is
+     * short.
+     */
+    public ClusterTag withFenced(InstanceId instance, Group group) {
+        return new ClusterTag(cluster, replaced, forming, restore.map(it -> {
+            Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
+            return new PendingRestore(
+                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace());
+        }));
+    }
+
+    /** The tag after a cluster has started to serve. It may differ from the one that was forming. */
+    public ClusterTag served(ClusterId serving) {
+        return new ClusterTag(serving.toString(), replaced, false, Optional.empty());
+    }
+
+    /** The tag's value. */
+    @Override
+    public String toString() {
+        return text(cluster, replaced, forming, restore);
+    }
+
+    private static String text(
+            String cluster, List<String> replaced, boolean forming, Optional<PendingRestore> restore) {
+        String state = restore.map(it -> it.replace() ? REPLACING : RESTORING).orElse(forming ? FORMING : "");
+        return state
+                + cluster
+                + restore.map(it -> ON + it).orElse("")
+                + (replaced.isEmpty() ? "" : REPLACES + String.join(" ", replaced));
+    }
+
+    private static String joined(List<InstanceId> ids) {
+        return ids.stream().map(InstanceId::value).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,166 @@
+package io.etcdaws.model;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A cluster as seen in one round.
+ *
+ * @param members its members, sorted by id
+ * @param states what a probe saw of each member
+ * @param moved the members that serve at another address than their peer URLs say, so that the others cannot
+ *     connect to them
+ */
+public record ClusterView(
+        ClusterId id,
+        List<Member> members,
+        Optional<MemberId> leader,
+        Map<MemberId, PeerState> states,
+        Set<MemberId> moved) {
+    /**
+     * How many log entries an up-to-date member may be behind. It and the leader are probed one after the other, and a busy
+     * etcd writes 10,000 entries a second. etcd sends a snapshot to a member that is 5000 entries behind.
+     */
+    private static final long MOST_ENTRIES_BEHIND = 1_000;
+
+    public ClusterView {
+        members = members.stream().sorted(Comparator.comparing(Member::id)).toList();
+        states = Map.copyOf(states);
+        moved = Set.copyOf(moved);
+    }
+
+    public static int quorumOf(int voters) {
+        return voters / 2 + 1;
+    }
+
+    public Optional<Member> find(MemberId id) {
+        return members.stream().filter(member -> member.id().equals(id)).findFirst();
+    }
+
+    public List<Member> voters() {
+        return members.stream().filter(Member::voter).toList();
+    }
+
+    /** What a probe saw of the member. */
+    public PeerState stateOf(Member member) {
+        return Objects.requireNonNull(states.get(member.id()), "a member without a state");
+    }
+
+    /** The peers that serve this cluster. Another cluster with the same token may have the same member ids. */
+    public Stream<PeerState.Serving> servingAmong(List<PeerState> peers) {
+        return peers.stream()
+                .flatMap(peer -> peer instanceof PeerState.Serving serving ? Stream.of(serving) : Stream.empty())
+                .filter(serving -> serving.cluster().equals(id));
+    }
+
+    /** Whether a probe saw the member serve this cluster with quorum. */
+    public boolean healthy(Member member) {
+        return stateOf(member) instanceof PeerState.Serving serving && serving.healthy();
+    }
+
+    /** Whether the member is healthy and the others can connect to it. */
+    public boolean isReachable(Member member) {
+        return healthy(member) && !moved.contains(member.id());
+    }
+
+    public int healthyVoters() {
+        return healthyOf(voters(), 0);
+    }
+
+    /** Counts the healthy voters that can connect to each other, plus some more. A single voter needs no connection. */
+    private int healthyOf(List<Member> voters, int more) {
+        return (int) voters.stream()
+                .filter(voter -> voters.size() + more == 1 ? healthy(voter) : isReachable(voter))
+                .count();
+    }
+
+    public boolean leads(Member member) {
+        return leader.filter(member.id()::equals).isPresent();
+    }
+
+    /** Whether the member is healthy and up to date with the leader. */
+    public boolean hasCaughtUp(Member member) {
+        Optional<Long> ofLeader = leader.flatMap(this::find).flatMap(this::index);
+        Optional<Long> own = index(member);
+        return member.started()
+                && ofLeader.isPresent()
+                && own.isPresent()
+                && ofLeader.get() - own.get() <= MOST_ENTRIES_BEHIND;
+    }
+
+    /**
+     * Why no member may be out of service now, not even for a moment; empty if one may.
+     *
+     * @param wanted the number of voters that the cluster is meant to have
+     */
+    public Optional<String> whyAllAreNeeded(int wanted) {
+        int voters = voters().size();
+        if (voters < wanted && voters < 3) {
+            return Optional.of("only " + voters + " of " + wanted + " voters have joined so far");
+        }
+        return members.stream()
+                .flatMap(member -> {
+                    if (member.learner()) {
+                        return Stream.of(member + " is a learner, and needs the others until it has a vote");
+                    }
+                    return hasCaughtUp(member) ? Stream.empty() : Stream.of(member + " is not healthy and up to date");
+                })
+                .findFirst();
+    }
+
+    /** The applied log index; empty if the member is unhealthy or does not report it. */
+    private Optional<Long> index(Member member) {
+        return stateOf(member) instanceof PeerState.Serving serving && serving.healthy() && serving.index() > 0
+                ? Optional.of(serving.index())
+                : Optional.empty();
+    }
+
+    /** The member's database file; unknown if the member does not serve. */
+    public Database databaseOf(Member member) {
+        return stateOf(member) instanceof PeerState.Serving serving ? serving.database() : Database.UNKNOWN;
+    }
+
+    /** Whether etcd refuses writes, because the database of a member has reached its quota. */
+    public boolean noSpace() {
+        return members.stream().map(this::databaseOf).anyMatch(Database::noSpace);
+    }
+
+    /** Whether the remaining voters include a healthy quorum if the member is removed. */
+    public boolean keepsQuorumWithout(Member member) {
+        List<Member> left = votersExcept(member);
+        return healthyOf(left, 0) >= quorumOf(left.size());
+    }
+
+    /** Whether a healthy learner can become a voter without risk for the quorum. */
+    public boolean keepsQuorumWithHealthyLearner() {
+        return healthyOf(voters(), 1) + 1 >= quorumOf(voters().size() + 1);
+    }
+
+    /** Whether the cluster keeps its quorum while this voter is unreachable. */
+    public boolean keepsQuorumWhileAway(Member voter) {
+        // The other voters are already connected.
+        return votersExcept(voter).stream().filter(this::healthy).count() >= quorumOf(voters().size());
+    }
+
+    public List<Member> votersExcept(Member member) {
+        return voters().stream()
+                .filter(voter -> !voter.id().equals(member.id()))
+                .toList();
+    }
+
+    /** Whether the cluster tolerates as many failures as before while a new voter has not started. */
+    public boolean staysAsSafeWithOneMoreVoter() {
+        int voters = voters().size();
+        return quorumOf(voters + 1) == quorumOf(voters);
+    }
+
+    /** Whether the cluster keeps its quorum while a new voter has not started. */
+    public boolean keepsQuorumWithOneMoreVoter() {
+        return healthyOf(voters(), 1) >= quorumOf(voters().size() + 1);
+    }
+}

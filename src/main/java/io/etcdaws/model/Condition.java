@@ -1,0 +1,48 @@
+package io.etcdaws.model;
+
+/** Something that needs an operator's attention, and how to fix it. etcd-aws only reports it. */
+public record Condition(Kind kind, String message, String fix) {
+    @Override
+    public String toString() {
+        return message + ". To fix: " + fix;
+    }
+
+    public enum Kind {
+        /** A cluster without quorum. */
+        NO_QUORUM,
+        /** etcd on this node runs but does not answer. */
+        ETCD_HANGS,
+        /** A member that belongs to no instance. */
+        FOREIGN_MEMBER,
+        /** A member that serves on an instance outside the group. */
+        OUTSIDE_GROUP,
+        /** Members of more than one cluster in the group. */
+        SEVERAL_CLUSTERS,
+        /** Versions of etcd that are not supported in one cluster. */
+        VERSION_SKEW,
+        /** etcd refuses writes, because its database is full. */
+        NO_SPACE,
+        /** etcd refuses writes, because the data of a member differs. */
+        CORRUPT,
+        /** Fewer than two availability zones. */
+        FEW_ZONES,
+        /** An even number of voters in a complete group. */
+        EVEN_VOTERS,
+        /** No quorum, because instances have new addresses. */
+        MOVED_WITHOUT_QUORUM,
+        /** etcd on this node waits for a cluster that can no longer form. */
+        VOID_BOOTSTRAP,
+        /** The group's tag names another cluster than the one that serves, or cannot be read. */
+        TAG_DIFFERS,
+        /** AWS does not allow the tag to be written. */
+        TAG_REFUSED,
+        /** A certificate or its authority expires soon. */
+        CERTIFICATE_EXPIRES,
+        /** No snapshots are saved, because no location is configured. */
+        NO_BACKUPS,
+        /** The last good snapshot is too old. */
+        BACKUPS_FAILING,
+        /** A snapshot could not be restored. */
+        DRILL_FAILED
+    }
+}

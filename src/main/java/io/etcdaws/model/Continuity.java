@@ -1,0 +1,48 @@
+package io.etcdaws.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What this process knows from earlier rounds, as part of an {@link Observation}.
+ *
+ * @param settled whether this process has put the peers file in place
+ * @param clusterSeen the first cluster whose members this process has seen in the group
+ * @param notice the termination notice of this instance
+ * @param noticedAt when the notice appeared
+ * @param lost instances that disappeared from the group at once and are not confirmed to be gone, with what EC2
+ *     says about each
+ * @param learnersIdleSince since when each learner has made no progress
+ * @param overdue a change that is another node's turn to make
+ * @param untaggedSince since when only the group's tag has been missing
+ * @param tagRefusal why AWS did not accept the tag the last time, if trying again at once would not help
+ * @param transferred whether the leadership was already transferred because of the notice
+ */
+public record Continuity(
+        boolean settled,
+        Optional<ClusterId> clusterSeen,
+        Optional<Notice> notice,
+        Instant noticedAt,
+        Map<InstanceId, Sighting> lost,
+        Map<MemberId, Instant> learnersIdleSince,
+        Optional<Overdue> overdue,
+        Optional<Instant> untaggedSince,
+        Optional<TagRefusal> tagRefusal,
+        Hooks hooks,
+        LastSnapshot lastSnapshot,
+        boolean transferred) {
+    /** A change that is another node's turn to make, and when it was first due. */
+    public record Overdue(MembershipChange change, Instant since) {}
+
+    public record TagRefusal(String why, Instant at) {
+        /** A permission may be granted at any time. */
+        public static final Duration UNTIL_NEXT_TRY = Duration.ofMinutes(1);
+    }
+
+    public Continuity {
+        lost = Map.copyOf(lost);
+        learnersIdleSince = Map.copyOf(learnersIdleSince);
+    }
+}

@@ -1,0 +1,77 @@
+package io.etcdaws.model;
+
+import java.util.Optional;
+
+/**
+ * etcd's data on this node's disk.
+ *
+ * @param content whether there is any
+ * @param identity the member that the data belongs to; empty if it cannot be read
+ * @param writtenOn the instance on which etcd last used this data; empty if no note says so
+ * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
+ */
+public record DataDirectory(
+        Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn, Optional<String> unreadableNote) {
+    public enum Content {
+        /** A member's data. */
+        HOLDS_DATA,
+        /** A member's data without its write-ahead log. etcd would start and have forgotten its votes. */
+        WITHOUT_LOG,
+        /** The directory is configured and contains no data. */
+        EMPTY,
+        /** No data is visible, but it may be elsewhere. So this never counts as empty. */
+        UNKNOWN
+    }
+
+    /** The ids at the start of every write-ahead log. They stay the same until the member is removed. */
+    public record Identity(MemberId member, ClusterId cluster) {}
+
+    public static final DataDirectory EMPTY = new DataDirectory(Content.EMPTY, Optional.empty(), Optional.empty());
+
+    public static final DataDirectory UNKNOWN = new DataDirectory(Content.UNKNOWN, Optional.empty(), Optional.empty());
+
+    /** Data with unreadable ids. */
+    public static final DataDirectory UNIDENTIFIED =
+            new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
+
+    public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
+        this(content, identity, writtenOn, Optional.empty());
+    }
+
+    public static DataDirectory of(MemberId member, ClusterId cluster) {
+        return new DataDirectory(Content.HOLDS_DATA, Optional.of(new Identity(member, cluster)), Optional.empty());
+    }
+
+    public DataDirectory writtenOn(InstanceId instance) {
+        return new DataDirectory(content, identity, Optional.of(instance));
+    }
+
+    public DataDirectory withUnreadableNote(String problem) {
+        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem));
+    }
+
+    public boolean holdsData() {
+        return content == Content.HOLDS_DATA;
+    }
+
+    public boolean isEmpty() {
+        return content == Content.EMPTY;
+    }
+
+    public boolean isUnknown() {
+        return content == Content.UNKNOWN;
+    }
+
+    /** The instance from which this data was copied, if it is not this one's. */
+    public Optional<InstanceId> copiedFrom(InstanceId self) {
+        return holdsData() ? writtenOn.filter(instance -> !instance.equals(self)) : Optional.empty();
+    }
+
+    public Optional<ClusterId> cluster() {
+        return identity.map(Identity::cluster);
+    }
+
+    public boolean isOf(Member member) {
+        return identity.map(Identity::member).equals(Optional.of(member.id()));
+    }
+}

@@ -1,0 +1,105 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.PeerState.Serving;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * When a node saves a snapshot because its instance may take the last copy of the data with it. Each such node saves its own, and does
+ * not rely on another one. A restore takes the one with the highest revision.
+ *
+ * @param possible whether a snapshot location is configured
+ * @param attempt the last one that has ended
+ */
+public record LastSnapshot(boolean possible, Optional<Attempt> attempt) {
+    public static final LastSnapshot IMPOSSIBLE = new LastSnapshot(false, Optional.empty());
+    public static final LastSnapshot NONE_YET = new LastSnapshot(true, Optional.empty());
+
+    /** An interrupted instance has two minutes, and accepts writes until its end. */
+    private static final Duration WHILE_INTERRUPTED = Duration.ofSeconds(30);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+    public enum Cause {
+        SHUTDOWN("the group's desired capacity is 0"),
+        INTERRUPTION("EC2 interrupts this instance, and its member has not left the cluster"),
+        NO_VOTER_STAYS("this instance goes out of service, and no healthy voter stays");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /** The failure is empty if the snapshot is saved. */
+    public record Attempt(Cause cause, Instant endedAt, Optional<String> failure) {}
+
+    public LastSnapshot with(Attempt ended) {
+        return new LastSnapshot(possible, Optional.of(ended));
+    }
+
+    /** Forgets the snapshot of a shutdown that was called off. */
+    public LastSnapshot in(Group group) {
+        return group.desiredCapacity() > 0 && attemptFor(Cause.SHUTDOWN).isPresent() ? NONE_YET : this;
+    }
+
+    public Optional<Attempt> attemptFor(Cause cause) {
+        return attempt.filter(it -> it.cause() == cause);
+    }
+
+    /** Why this node saves a snapshot now; empty if it does not. */
+    public static Optional<Cause> due(Observation seen) {
+        LastSnapshot known = seen.continuity().lastSnapshot();
+        return seen.continuity()
+                .notice()
+                .filter(notice -> known.possible && notice.isCertain() && canBeSaved(seen))
+                .flatMap(notice -> cause(notice, seen))
+                .filter(cause -> known.attemptFor(cause).stream().allMatch(last -> isRepeated(last, seen)));
+    }
+
+    /** Whether this node's etcd provides a snapshot of the group's cluster. A voter does so even without quorum. */
+    public static boolean canBeSaved(Observation seen) {
+        return seen.ownEtcd() instanceof Serving own
+                && !own.learner()
+                && seen.tag().filter(tag -> tag.replaces(own.cluster())).isEmpty();
+    }
+
+    private static Optional<Cause> cause(Notice notice, Observation seen) {
+        if (notice.kind() == Notice.Kind.INTERRUPTED) {
+            boolean overdue =
+                    seen.hasPassed(WHILE_INTERRUPTED, seen.continuity().noticedAt());
+            if (overdue || !anotherVoterStays(seen)) {
+                return Optional.of(seen.group().desiredCapacity() == 0 ? Cause.SHUTDOWN : Cause.INTERRUPTION);
+            }
+        }
+        // Clients write until their connections are drained.
+        if (seen.hooks().isTerminateHookAhead()) {
+            return Optional.empty();
+        }
+        if (seen.group().desiredCapacity() == 0) {
+            return Optional.of(Cause.SHUTDOWN);
+        }
+        return anotherVoterStays(seen) ? Optional.empty() : Optional.of(Cause.NO_VOTER_STAYS);
+    }
+
+    private static boolean anotherVoterStays(Observation seen) {
+        return SeenCluster.withQuorum(seen).stream()
+                .anyMatch(view -> view.voters().stream()
+                        .filter(voter -> !Self.in(view, seen).equals(Optional.of(voter)))
+                        .anyMatch(voter -> view.healthy(voter) && seen.expects(voter)));
+    }
+
+    private static boolean isRepeated(Attempt last, Observation seen) {
+        if (last.failure().isPresent()) {
+            return seen.hasPassed(AFTER_FAILURE, last.endedAt());
+        }
+        return last.cause() == Cause.INTERRUPTION && seen.hasPassed(WHILE_INTERRUPTED, last.endedAt());
+    }
+}

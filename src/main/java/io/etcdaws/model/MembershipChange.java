@@ -1,0 +1,224 @@
+package io.etcdaws.model;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A change of the membership. */
+public sealed interface MembershipChange {
+    interface Visitor<R> {
+        R on(Add add);
+
+        R on(Remove remove);
+
+        R on(Promote promote);
+
+        R on(Update update);
+    }
+
+    <R> R accept(Visitor<R> visitor);
+
+    /** One word for metrics and audit records. */
+    default String kind() {
+        return kindOf(getClass());
+    }
+
+    /** The kinds of all changes. */
+    static List<String> kinds() {
+        return Stream.of(MembershipChange.class.getPermittedSubclasses())
+                .map(MembershipChange::kindOf)
+                .toList();
+    }
+
+    private static String kindOf(Class<?> change) {
+        return change.getSimpleName().toLowerCase(Locale.ROOT);
+    }
+
+    /** The member that is changed; empty for a new one, which has no id yet. */
+    Optional<MemberId> changedMember();
+
+    /** Whether a member list shows this change. */
+    boolean isInEffect(List<Member> members);
+
+    /** Whether the healthy members are a quorum during and after this change. */
+    boolean keepsQuorum(ClusterView view, Set<MemberId> healthy);
+
+    /**
+     * Whether it cannot cost the quorum, whatever other changes are made at the same time. Such a change never reduces
+     * {@code 2 * healthy voters - all voters}.
+     */
+    boolean neverCostsQuorum(ClusterView view);
+
+    private static long count(List<Member> members, Set<MemberId> healthy) {
+        return members.stream().filter(it -> healthy.contains(it.id())).count();
+    }
+
+    /** Adds a member that has not started yet. */
+    record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
+        @Override
+        public Optional<MemberId> changedMember() {
+            return Optional.empty();
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+
+        @Override
+        public String toString() {
+            return "add " + peerUrl + " as a " + (learner ? "learner" : "voter");
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().anyMatch(it -> it.peerUrlTexts().contains(peerUrl.text()));
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return learner;
+        }
+
+        @Override
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            // The decision has already accepted that a cluster of one stops.
+            int size = learner || view.voters().size() == 1
+                    ? view.voters().size()
+                    : view.voters().size() + 1;
+            return count(view.voters(), healthy) >= ClusterView.quorumOf(size);
+        }
+    }
+
+    /**
+     * Removes a member. Its data must not be used again.
+     *
+     * @param mayBeIsolated whether the member may still serve, and only this node cannot reach it
+     */
+    record Remove(Member member, boolean mayBeIsolated) implements MembershipChange {
+        public Remove(Member member) {
+            this(member, false);
+        }
+
+        /**
+         * Whether the member may still serve. The leader then hears from it ten times a second.
+         *
+         * @param before how many bytes the leader had received from it, if reported
+         * @param after the same some heartbeats later
+         */
+        public boolean mayServe(OptionalLong before, OptionalLong after) {
+            return before.isEmpty() || !after.equals(before);
+        }
+
+        @Override
+        public Optional<MemberId> changedMember() {
+            return Optional.of(member.id());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+
+        @Override
+        public String toString() {
+            return "remove " + member;
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().noneMatch(it -> it.id().equals(member.id()));
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return !(view.stateOf(member) instanceof PeerState.Serving);
+        }
+
+        @Override
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            List<Member> others = view.votersExcept(member);
+            return count(others, healthy) >= ClusterView.quorumOf(others.size());
+        }
+    }
+
+    /** Makes a learner a voter. */
+    record Promote(Member member) implements MembershipChange {
+        @Override
+        public Optional<MemberId> changedMember() {
+            return Optional.of(member.id());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+
+        @Override
+        public String toString() {
+            return "promote " + member;
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream().anyMatch(it -> it.id().equals(member.id()) && it.voter());
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return true; // Only healthy learners are promoted.
+        }
+
+        @Override
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            return count(view.voters(), healthy) + count(List.of(member), healthy)
+                    >= ClusterView.quorumOf(view.voters().size() + 1);
+        }
+    }
+
+    /**
+     * Changes the peer URL of a voter. Never of a learner, because etcd would make it a voter (up to 3.5.30 and
+     * 3.6.11).
+     */
+    record Update(Member member, PeerUrl peerUrl) implements MembershipChange {
+        @Override
+        public Optional<MemberId> changedMember() {
+            return Optional.of(member.id());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.on(this);
+        }
+
+        @Override
+        public String toString() {
+            return "change the peer URL of " + member + " to " + peerUrl;
+        }
+
+        @Override
+        public boolean isInEffect(List<Member> members) {
+            return members.stream()
+                    .anyMatch(it ->
+                            it.id().equals(member.id()) && it.peerUrlTexts().equals(List.of(peerUrl.text())));
+        }
+
+        @Override
+        public boolean neverCostsQuorum(ClusterView view) {
+            return false;
+        }
+
+        @Override
+        public boolean keepsQuorum(ClusterView view, Set<MemberId> healthy) {
+            // The other voters lose this member if the new URL is wrong. In a cluster of one or two, the decision is
+            // certain that it is right.
+            return count(view.votersExcept(member), healthy)
+                            >= ClusterView.quorumOf(view.voters().size())
+                    || (view.voters().size() <= 2
+                            && count(view.voters(), healthy) == view.voters().size());
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.Continuity.TagRefusal;
+import io.etcdaws.model.PeerState.Serving;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Everything that one round has seen. Decisions use only this and the {@link Policy}.
+ *
+ * @param now when the last answer arrived
+ * @param groupUnchangedSince since when the group and its addresses have been unchanged, without a running etcd
+ *     that may have data
+ * @param groupScannedAt when the group was last read
+ * @param groupScans how many times in a row it was read unchanged
+ * @param peers what a probe saw at each address
+ * @param sightings what EC2 says about the instance of each member
+ */
+public record Observation(
+        Instant now,
+        Node self,
+        Group group,
+        Instant groupUnchangedSince,
+        Instant groupScannedAt,
+        int groupScans,
+        DataDirectory dataDirectory,
+        PeersFileState peersFile,
+        Map<Address, PeerState> peers,
+        Map<MemberId, Sighting> sightings,
+        Continuity continuity) {
+    /** Between a scan of the group and the start of an etcd that forms a cluster. */
+    private static final Duration MOST_BEFORE_FORMING = Duration.ofSeconds(5);
+
+    public Observation {
+        // Keeps the order, so that a test can show that no decision depends on it.
+        peers = Collections.unmodifiableMap(new LinkedHashMap<>(peers));
+        sightings = Map.copyOf(sightings);
+    }
+
+    /**
+     * Whether a cluster may no longer be formed as seen here: others may have formed another one while this machine was paused. An etcd
+     * that has its data forms none.
+     */
+    public boolean isTooOldToForm(Instant at) {
+        return !dataDirectory.holdsData()
+                && Duration.between(groupScannedAt, at).compareTo(MOST_BEFORE_FORMING) > 0;
+    }
+
+    public Observation with(Continuity known) {
+        return new Observation(
+                now,
+                self,
+                group,
+                groupUnchangedSince,
+                groupScannedAt,
+                groupScans,
+                dataDirectory,
+                peersFile,
+                peers,
+                sightings,
+                known);
+    }
+
+    /** This observation with newer states of the peers. */
+    public Observation with(Map<Address, PeerState> seen) {
+        return new Observation(
+                now,
+                self,
+                group,
+                groupUnchangedSince,
+                groupScannedAt,
+                groupScans,
+                dataDirectory,
+                peersFile,
+                seen,
+                sightings,
+                continuity);
+    }
+
+    public Optional<ClusterTag> tag() {
+        return group.clusterTag();
+    }
+
+    public boolean isSelf(InstanceId instance) {
+        return self.id().equals(instance);
+    }
+
+    public Stream<Instance> otherInstances() {
+        return group.instances().stream().filter(instance -> !isSelf(instance.id()));
+    }
+
+    /** What a probe saw of the etcd on an instance. */
+    public Optional<PeerState> etcdOn(Instance instance) {
+        return instance.address().map(peers::get);
+    }
+
+    public <T extends PeerState> Stream<T> peers(Class<T> state) {
+        return peers.values().stream().filter(state::isInstance).map(state::cast);
+    }
+
+    public List<String> etcdVersions() {
+        return peers(Serving.class).map(Serving::version).distinct().sorted().toList();
+    }
+
+    public boolean hasPassed(Duration time, Instant since) {
+        return Duration.between(since, now).compareTo(time) >= 0;
+    }
+
+    public boolean peersFilePresent() {
+        return peersFile != PeersFileState.MISSING;
+    }
+
+    /** The state in which the group has this instance, if it has it. */
+    public Optional<LifecycleState> lifecycle() {
+        return group.find(self.id()).flatMap(Instance::lifecycle);
+    }
+
+    /** Whether the group expects this instance. */
+    public boolean isExpected() {
+        return group.find(self.id()).filter(Instance::expected).isPresent();
+    }
+
+    /** Whether the group expects the instance of a member. */
+    public boolean expects(Member member) {
+        return instanceOf(member).filter(Instance::expected).isPresent();
+    }
+
+    /** Whether this instance waits at a lifecycle hook. */
+    public boolean waitsAt(Transition transition) {
+        return lifecycle().filter(state -> state.waitsAt(transition)).isPresent();
+    }
+
+    public Hooks hooks() {
+        return continuity.hooks();
+    }
+
+    /** For how long the group's answers have shown this instance in its present lifecycle state. */
+    public Duration lifecycleSeenFor() {
+        return Duration.between(hooks().since(), groupScannedAt);
+    }
+
+    /** Why AWS has just refused the group's tag; empty if it is time to try. */
+    public Optional<String> tagRefusal() {
+        return continuity
+                .tagRefusal()
+                .filter(refusal -> !hasPassed(TagRefusal.UNTIL_NEXT_TRY, refusal.at()))
+                .map(TagRefusal::why);
+    }
+
+    /** Whether there are other instances, and none of them can be asked. */
+    public boolean reachesNoOther() {
+        List<PeerState> others = otherInstances()
+                .filter(Instance::expected)
+                .flatMap(instance -> instance.address().stream())
+                .map(address -> peers.getOrDefault(address, PeerState.Silent.NOT_ASKED))
+                .toList();
+        return !others.isEmpty()
+                && others.stream()
+                        .allMatch(state -> state instanceof PeerState.Silent || state instanceof PeerState.Rejected);
+    }
+
+    /** What a probe saw of the etcd on this node. */
+    public PeerState ownEtcd() {
+        return peers.getOrDefault(self.address(), PeerState.Silent.NOT_ASKED);
+    }
+
+    /** What EC2 says about the instance of a member. */
+    public Optional<Sighting> sightingOf(Member member) {
+        return Optional.ofNullable(sightings.get(member.id()));
+    }
+
+    /** Whether etcd runs on this node but does not answer. No firewall can explain that at the node's own address. */
+    public boolean ownEtcdHangs() {
+        return ownEtcd() instanceof PeerState.Silent silent && !silent.equals(PeerState.Silent.NOT_ASKED);
+    }
+
+    /** The member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
+    public Optional<DataDirectory.Identity> identity() {
+        boolean mayBeCopy = dataDirectory.copiedFrom(self.id()).isPresent()
+                || dataDirectory.unreadableNote().isPresent();
+        Optional<DataDirectory.Identity> ofData = mayBeCopy ? Optional.empty() : dataDirectory.identity();
+        return ofData.or(() -> ownEtcd() instanceof Serving serving
+                ? Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()))
+                : Optional.empty());
+    }
+
+    /** The address at which the member answers; empty if it does not. */
+    public Optional<Address> addressOf(Member member, ClusterId cluster) {
+        return ClusterFinder.whereItServes(member.id(), cluster, peers);
+    }
+
+    /** The instance of a member, by name, by address, or by where its etcd answers. */
+    public Optional<Instance> instanceOf(Member member) {
+        return sightingOf(member)
+                .flatMap(Sighting::instance)
+                .flatMap(group::find)
+                .or(() -> group.instanceOf(member));
+    }
+
+    /** The expected instances without a member in this list. */
+    public List<Instance> expectedWithout(List<Member> members) {
+        Set<InstanceId> held = members.stream()
+                .flatMap(member -> instanceOf(member).stream())
+                .map(Instance::id)
+                .collect(Collectors.toSet());
+        return group.expected().stream()
+                .filter(instance -> !held.contains(instance.id()))
+                .toList();
+    }
+
+    /** How long the group has been unchanged, from the first answer to the last. */
+    public Duration groupStableFor() {
+        return Duration.between(groupUnchangedSince, groupScannedAt);
+    }
+}

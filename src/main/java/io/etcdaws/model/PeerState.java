@@ -1,0 +1,238 @@
+package io.etcdaws.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a probe saw of a peer's etcd. Only {@link NotServing} proves that no etcd runs there, and even then the peer may
+ * have data.
+ */
+public sealed interface PeerState {
+    /** Describes this state for a log line, such as "does not run etcd". */
+    String describe();
+
+    /** The same in a few words, for the web page. */
+    String summary();
+
+    /** The cluster that the peer reports. */
+    default Optional<ClusterId> reportedCluster() {
+        return Optional.empty();
+    }
+
+    /** The members that the peer reports. */
+    default List<Member> reportedMembers() {
+        return List.of();
+    }
+
+    /** Whether it reports a cluster version. Without one, etcd cannot join. */
+    default boolean reportsClusterVersion() {
+        return false;
+    }
+
+    /** Whether no etcd with data runs there. */
+    default boolean isQuiet() {
+        return false;
+    }
+
+    /** Whether its peer port reports a member with data, although its client port gives no usable answer. */
+    default boolean runsUnreadably() {
+        return false;
+    }
+
+    /** A member with data. */
+    sealed interface MemberWithData extends PeerState {
+        /** The cluster version, or {@code not_decided} before the first quorum. */
+        String clusterVersion();
+
+        @Override
+        default boolean reportsClusterVersion() {
+            return !clusterVersion().isEmpty() && !clusterVersion().equals("not_decided");
+        }
+
+        ClusterId cluster();
+
+        List<Member> members();
+
+        @Override
+        default Optional<ClusterId> reportedCluster() {
+            return Optional.of(cluster());
+        }
+
+        @Override
+        default List<Member> reportedMembers() {
+            return members();
+        }
+    }
+
+    enum Api {
+        V3,
+        V2
+    }
+
+    /**
+     * A member that answers on its client port.
+     *
+     * @param self its member id
+     * @param members its member list; empty for a learner, which does not report it
+     * @param leader the leader that it sees, if any
+     * @param healthy whether a read through a quorum succeeded
+     * @param version its etcd version, such as {@code 3.5.16}
+     * @param clusterVersion the version that all members support, such as {@code 3.5.0}; empty if unknown
+     * @param term its raft term, or 0 if unknown
+     * @param index its applied raft index, or 0 if unknown
+     */
+    record Serving(
+            ClusterId cluster,
+            MemberId self,
+            List<Member> members,
+            Optional<MemberId> leader,
+            boolean healthy,
+            boolean learner,
+            String version,
+            String clusterVersion,
+            long term,
+            long index,
+            Database database,
+            Api api)
+            implements MemberWithData {
+        public Serving {
+            members = List.copyOf(members);
+        }
+
+        /** The same state after more writes. */
+        public Serving at(long newIndex, Database newDatabase) {
+            return new Serving(
+                    cluster,
+                    self,
+                    members,
+                    leader,
+                    healthy,
+                    learner,
+                    version,
+                    clusterVersion,
+                    term,
+                    newIndex,
+                    newDatabase,
+                    api);
+        }
+
+        /** Whether it is the leader and still has quorum. */
+        public boolean leads() {
+            return healthy && leader.filter(self::equals).isPresent();
+        }
+
+        @Override
+        public String summary() {
+            String health = database.noSpace() ? "refuses writes" : "healthy";
+            return healthy ? health : "has no quorum";
+        }
+
+        @Override
+        public String describe() {
+            return "serves cluster " + cluster + " (etcd " + version + (learner ? ", learner" : "")
+                    + (leads() ? ", leader" : "") + (leader.isEmpty() ? ", sees no leader" : "")
+                    + (healthy ? "" : ", no quorum") + ")";
+        }
+    }
+
+    /**
+     * A new cluster is forming: the client port does not answer, and the peer port reports no cluster version.
+     *
+     * @param members the initial cluster
+     */
+    record Forming(ClusterId cluster, List<Member> members) implements PeerState {
+        public Forming {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public boolean isQuiet() {
+            return true;
+        }
+
+        @Override
+        public String summary() {
+            return "forms a new cluster";
+        }
+
+        @Override
+        public String describe() {
+            return "is forming cluster " + cluster + " with " + Describe.urls(members);
+        }
+    }
+
+    /**
+     * A member with data that waits for its first quorum since the start: the client port does not answer, and the peer
+     * port reports a cluster version.
+     */
+    record HoldsData(ClusterId cluster, List<Member> members, String clusterVersion) implements MemberWithData {
+        public HoldsData {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public String summary() {
+            return "waits for a quorum";
+        }
+
+        @Override
+        public String describe() {
+            return "has data of cluster " + cluster + " and waits for a quorum";
+        }
+    }
+
+    /** Both ports refuse connections, so no etcd runs there. */
+    record NotServing() implements PeerState {
+        @Override
+        public boolean isQuiet() {
+            return true;
+        }
+
+        @Override
+        public String summary() {
+            return "etcd is not running";
+        }
+
+        @Override
+        public String describe() {
+            return "does not run etcd";
+        }
+    }
+
+    /** No answer or no connection within the timeout. The detail says what was tried. */
+    record Silent(String detail, boolean runsUnreadably) implements PeerState {
+        /** For peers that were not probed. */
+        public static final Silent NOT_ASKED = new Silent("not asked");
+
+        public Silent(String detail) {
+            this(detail, false);
+        }
+
+        @Override
+        public String summary() {
+            return "does not answer";
+        }
+
+        @Override
+        public String describe() {
+            return equals(NOT_ASKED) ? "was not probed" : "does not answer (" + detail + ")";
+        }
+    }
+
+    /** Something answers but does not accept requests: TLS, login, an HTTP error, or a disabled API. */
+    record Rejected(String detail, boolean runsUnreadably) implements PeerState {
+        public Rejected(String detail) {
+            this(detail, false);
+        }
+
+        @Override
+        public String summary() {
+            return "gives no usable answer";
+        }
+
+        @Override
+        public String describe() {
+            return "gives no usable answer: " + detail;
+        }
+    }
+}

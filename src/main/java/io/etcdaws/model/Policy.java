@@ -1,0 +1,54 @@
+package io.etcdaws.model;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings that influence decisions. {@code application.conf} explains them.
+ *
+ * @param givenUp the cluster that {@code --force-new-cluster} gives up
+ * @param overrulesTag whether {@code --force-new-cluster} names no cluster. The group's tag then does not keep this node from forming one
+ * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
+ * @param periodic the settings of periodic mode; empty in other modes
+ */
+public record Policy(
+        Role role,
+        JoinAs joinAs,
+        Duration stableMargin,
+        Duration removeAfter,
+        Duration confirmAfter,
+        String peerScheme,
+        int peerPort,
+        Optional<String> givenUp,
+        boolean overrulesTag,
+        String clusterToken,
+        boolean uniqueToken,
+        Optional<Periodic> periodic) {
+    /**
+     * The settings of periodic mode.
+     *
+     * @param takeOverAfter how long a change may be due before the next node makes it
+     */
+    public record Periodic(Duration learnerTimeout, Duration replaceTimeout, Duration takeOverAfter) {}
+
+    public enum Role {
+        MEMBER,
+        /** Not a member; only follows the members. */
+        PROXY
+    }
+
+    public enum JoinAs {
+        /** As a voter if that is safe, otherwise as a learner. */
+        AUTO,
+        VOTER,
+        LEARNER
+    }
+
+    public PeerUrl peerUrl(Address address) {
+        return PeerUrl.of(peerScheme, address, peerPort);
+    }
+
+    public boolean givesUp(String cluster) {
+        return givenUp.equals(Optional.of(cluster));
+    }
+}

@@ -1,0 +1,57 @@
+package io.etcdaws.rules.backup;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.SnapshotId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Which state of etcd's data a snapshot or a database holds.
+ *
+ * @param cluster whose data it is, if that is known
+ * @param revision the last change in it
+ * @param at when it was taken or last written
+ */
+public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at) {
+    /**
+     * Whether it holds later changes. Data of the cluster that the group's tag names is newer than that of the
+     * clusters that it replaced: a restore to an older point is deliberate. Revisions of different clusters say nothing
+     * about each other.
+     */
+    public boolean isNewerThan(DataVersion other, Optional<ClusterTag> tag) {
+        if (cluster.isPresent() && cluster.equals(other.cluster)) {
+            return revision > other.revision;
+        }
+        int successors = successors(cluster, tag);
+        int ofOther = successors(other.cluster, tag);
+        return successors == ofOther ? at.isAfter(other.at) : successors < ofOther;
+    }
+
+    /** Whether a snapshot may hold later changes, if only its name can be read. */
+    public boolean mayBeOlderThan(SnapshotId unreadable, Optional<ClusterTag> tag) {
+        int successors = successors(cluster, tag);
+        int ofOther = successors(Optional.of(unreadable.cluster()), tag);
+        return successors == ofOther
+                ? !unreadable.at().isBefore(at.truncatedTo(ChronoUnit.SECONDS))
+                : ofOther < successors;
+    }
+
+    /** The clusters of the snapshots, in order of preference for a restore: the present one comes first. */
+    public static List<ClusterId> newestFirst(Collection<SnapshotId> snapshots, Optional<ClusterTag> tag) {
+        return snapshots.stream()
+                .sorted(Comparator.<SnapshotId>comparingInt(id -> successors(Optional.of(id.cluster()), tag))
+                        .thenComparing(Comparator.comparing(SnapshotId::at).reversed()))
+                .map(SnapshotId::cluster)
+                .distinct()
+                .toList();
+    }
+
+    private static int successors(Optional<ClusterId> cluster, Optional<ClusterTag> tag) {
+        return tag.flatMap(it -> cluster.map(it::successorsOf)).orElse(Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,306 @@
+package io.etcdaws.rules.doctor;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Database;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Transition;
+import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.membership.OwnData;
+import io.etcdaws.rules.membership.UnreadableMembers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Examines this node and its cluster, for {@code etcd-aws doctor}. */
+public final class Checkup {
+    /**
+     * Facts that a round does not observe.
+     *
+     * @param now the wall clock
+     * @param denied why AWS denied a call that changes nothing, if it did
+     * @param missingHooks the configured lifecycle hooks that the group does not have
+     * @param clockOff the largest difference between this node's clock and another node's, if known
+     * @param certificates when each file expires
+     * @param diskFree the free share of the disk with etcd's data
+     * @param slowWrites the share of writes to it that took longer than a heartbeat
+     * @param quota of the databases
+     * @param connections the members that each member is connected to, as its own metrics say
+     * @param lastDrill when a snapshot was last restored in a drill
+     */
+    public record Facts(
+            Instant now,
+            Optional<String> denied,
+            Map<Transition, String> missingHooks,
+            Optional<Duration> clockOff,
+            Map<String, Instant> certificates,
+            OptionalDouble diskFree,
+            OptionalDouble slowWrites,
+            OptionalLong quota,
+            Map<MemberId, Set<MemberId>> connections,
+            Backups backups,
+            Optional<Instant> lastDrill) {}
+
+    private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
+    private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
+    private static final double LEAST_DISK_FREE = 0.1;
+    private static final double MOST_SLOW_WRITES = 0.01;
+
+    private final Observation seen;
+    private final Facts facts;
+    private final List<Condition> conditions;
+    private final List<Check> checks = new ArrayList<>();
+
+    private Checkup(Observation seen, Policy policy, Facts facts) {
+        this.seen = seen;
+        this.facts = facts;
+        this.conditions = new ArrayList<>(Conditions.of(seen, policy));
+        facts.backups().condition().ifPresent(conditions::add);
+    }
+
+    /** All checks, at least one line for each. */
+    public static List<Check> of(Observation seen, Policy policy, Facts facts) {
+        Checkup checkup = new Checkup(seen, policy, facts);
+        checkup.checkAws();
+        checkup.checkNodes();
+        checkup.checkMachine();
+        checkup.checkData();
+        checkup.checkDatabase();
+        checkup.checkBackups();
+        return checkup.checks;
+    }
+
+    private void fail(String name, String finding, String fix) {
+        checks.add(new Check(name, finding, Optional.of(fix)));
+    }
+
+    /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
+    private void end(String name, String finding) {
+        conditions.stream()
+                .filter(condition -> checkOf(condition.kind()).equals(name))
+                .forEach(condition -> fail(name, condition.message(), condition.fix()));
+        if (checks.stream().noneMatch(check -> check.name().equals(name))) {
+            checks.add(new Check(name, finding, Optional.empty()));
+        }
+    }
+
+    private static String checkOf(Condition.Kind kind) {
+        return switch (kind) {
+            case FEW_ZONES, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
+            case TAG_DIFFERS, TAG_REFUSED -> "tag";
+            case NO_QUORUM, ETCD_HANGS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
+            case VERSION_SKEW -> "versions";
+            case NO_SPACE, CORRUPT -> "database";
+            case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
+            case DRILL_FAILED -> "restore drill";
+            case CERTIFICATE_EXPIRES -> "certificates";
+        };
+    }
+
+    private void checkAws() {
+        end("metadata", "this is " + seen.self().id() + " at " + seen.self().address());
+        Group group = seen.group();
+        if (group.expected().size() != group.desiredInstances()) {
+            fail(
+                    "group",
+                    group.name() + " has " + group.expected().size() + " of "
+                            + Describe.count(group.desiredInstances(), "instance"),
+                    "wait until AWS has launched the others. If it does not: aws autoscaling describe-scaling-activities"
+                            + " --auto-scaling-group-name " + group.name());
+        }
+        facts.missingHooks().forEach(this::missingHook);
+        end("group", group.name() + " has its lifecycle hooks, and all the instances that it should have");
+        facts.denied()
+                .ifPresent(why ->
+                        fail("permissions", why, "allow it in the role of the instances; see scripts/iam-policy"));
+        end("permissions", "AWS allowed all tested calls");
+        if (group.clusterTag().isEmpty()) {
+            fail(
+                    "tag",
+                    "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
+                    "run etcd-aws in periodic mode, and allow autoscaling:CreateOrUpdateTags in the role of the instances");
+        }
+        end("tag", "the group's tag names its cluster");
+    }
+
+    private void missingHook(Transition transition, String hook) {
+        boolean launching = transition == Transition.LAUNCHING;
+        fail(
+                "group",
+                seen.group().name() + " has no lifecycle hook " + hook
+                        + (launching
+                                ? ", so it does not wait until a new node is ready"
+                                : ", so instances are terminated before their members have left"),
+                "if all nodes run periodic mode: aws autoscaling put-lifecycle-hook --auto-scaling-group-name "
+                        + seen.group().name() + " --lifecycle-hook-name " + hook
+                        + " --lifecycle-transition autoscaling:EC2_INSTANCE_" + transition + " --heartbeat-timeout "
+                        + (launching ? 1200 : 300));
+    }
+
+    private void checkNodes() {
+        for (Instance instance : seen.group().expected()) {
+            PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
+            if (state instanceof Serving serving) {
+                if (!serving.healthy() && !serving.database().corrupt()) {
+                    fail(
+                            "nodes",
+                            instance.id() + " is not connected to a quorum",
+                            "open port 2380 between the nodes, in both directions");
+                }
+                serving.members().stream()
+                        .filter(other -> isIsolated(serving, other))
+                        .forEach(other -> fail(
+                                "nodes",
+                                instance.id() + " has no connection to " + other,
+                                "open port 2380 between the two, in both directions"));
+            } else if (state.runsUnreadably()) {
+                fail("nodes", instance.id() + " " + state.describe(), UnreadableMembers.FIX);
+            } else {
+                fail(
+                        "nodes",
+                        instance.id() + " " + state.describe(),
+                        state instanceof NotServing
+                                ? "on that node, see: journalctl -u etcd -u etcd-aws"
+                                : "open ports 2379 and 2380 between the nodes; on that node, see: journalctl -u etcd");
+            }
+        }
+        end("nodes", "etcd on each node answers this one, and is connected to the others");
+        if (ClusterFinder.find(seen).kind() == FoundClusters.Kind.NOTHING) {
+            UnreadableMembers.in(seen)
+                    .ifPresentOrElse(
+                            running -> fail(
+                                    "cluster", "etcd runs, but this node cannot read its state", UnreadableMembers.FIX),
+                            () -> fail(
+                                    "cluster",
+                                    "no member of a cluster answers",
+                                    "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest"));
+        }
+        end("cluster", "it has quorum");
+        checkVersions();
+    }
+
+    /** Whether both run, but cannot reach each other. */
+    private boolean isIsolated(Serving one, Member other) {
+        return !other.id().equals(one.self())
+                && ClusterFinder.whereItServes(other.id(), one.cluster(), seen.peers())
+                        .isPresent()
+                && !facts.connections()
+                        .getOrDefault(one.self(), Set.of(other.id()))
+                        .contains(other.id());
+    }
+
+    private void checkVersions() {
+        List<String> versions = seen.etcdVersions();
+        versions.stream()
+                .filter(version -> !Defragmentation.isSafe(version))
+                .forEach(version -> fail(
+                        "versions",
+                        "etcd " + version
+                                + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
+                        "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
+        end("versions", "etcd " + String.join(", ", versions));
+    }
+
+    private void checkMachine() {
+        facts.clockOff()
+                .filter(off -> off.abs().compareTo(MOST_CLOCK_OFF) > 0)
+                .ifPresent(off -> fail(
+                        "clock",
+                        "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
+                        "start a time service on all nodes: systemctl enable --now chronyd"));
+        end(
+                "clock",
+                facts.clockOff().isPresent() ? "it agrees with another node's" : "no other node reported its time");
+        facts.certificates()
+                .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
+                        .ifPresent(expires -> fail("certificates", expires.message(), expires.fix())));
+        end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+        if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
+            fail(
+                    "disk",
+                    "less than 10 % of the disk with etcd's data is free",
+                    "delete member.old-* in etcd's data directory, or enlarge the volume");
+        }
+        if (facts.slowWrites().orElse(0) > MOST_SLOW_WRITES) {
+            fail(
+                    "disk",
+                    "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
+                    "see \"The disk is slow\" in docs/alerts.md");
+        }
+        if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
+            fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
+        }
+        end("disk", "it is fast enough and has space");
+    }
+
+    private void checkData() {
+        Optional<DataDirectory.Identity> onDisk = seen.dataDirectory().identity();
+        Optional<InstanceId> copied =
+                seen.dataDirectory().copiedFrom(seen.self().id());
+        if (copied.isPresent()) {
+            fail("data", "it was copied from " + copied.get(), OwnData.fixOfCopy("instance " + copied.get()));
+        } else if (onDisk.isEmpty()) {
+            fail(
+                    "data",
+                    Describe.ownData(seen.dataDirectory()),
+                    "run this as root, and set etcd.data-dir to the directory that etcd uses");
+        } else if (seen.ownEtcd() instanceof Serving serving
+                && !serving.self().equals(onDisk.get().member())) {
+            fail("data", "etcd on this node uses other data", "set etcd.data-dir to the directory that etcd uses");
+        }
+        end("data", Describe.ownData(seen.dataDirectory()));
+    }
+
+    private void checkBackups() {
+        Backups backups = facts.backups();
+        if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
+            fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
+        }
+        end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
+        Instant drill = facts.lastDrill().orElse(null);
+        boolean recent = drill != null && drill.plus(MOST_WITHOUT_DRILL).isAfter(facts.now());
+        if (backups.newest().isPresent() && !recent) {
+            String finding = drill == null
+                    ? "no snapshot was ever restored in a drill"
+                    : "no snapshot was restored in a drill since " + drill;
+            fail("restore drill", finding, "etcd-aws snapshot verify");
+        }
+        end("restore drill", drill == null ? "none is due yet" : "the last one was good, on " + drill);
+    }
+
+    private void checkDatabase() {
+        long largest = seen.peers(Serving.class)
+                .map(Serving::database)
+                .mapToLong(Database::size)
+                .max()
+                .orElse(0);
+        if (facts.quota().isPresent()
+                && largest > Defragmentation.SHORT * facts.quota().getAsLong()) {
+            fail(
+                    "database",
+                    "it has " + largest / 1_000_000 + " of at most "
+                            + facts.quota().getAsLong() / 1_000_000 + " MB",
+                    "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in docs/alerts.md");
+        }
+        end("database", "it has " + largest / 1_000_000 + " MB");
+    }
+}

@@ -1,0 +1,5 @@
+/** Decides what needs attention: the conditions of periodic mode, and the checks of {@code doctor}. */
+@NullMarked
+package io.etcdaws.rules.doctor;
+
+import org.jspecify.annotations.NullMarked;

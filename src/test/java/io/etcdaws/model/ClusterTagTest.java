@@ -1,0 +1,101 @@
+package io.etcdaws.model;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterTagTest {
+    private static final ClusterId FIRST = new ClusterId(0xc1);
+    private static final ClusterId SECOND = new ClusterId(0xc2);
+    private static final ClusterId THIRD = new ClusterId(0xc3);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "c1",
+                "forming c2 replaces c1",
+                "c3 replaces c2 c1",
+                "an operator's own text",
+                "prod-1",
+                "14841639068965178418",
+                "c2 replaces an operator's own text"
+            })
+    void isWrittenAsItIsRead(String text) {
+        assertEquals(text, ClusterTag.parse(text).toString());
+        assertTrue(ClusterTag.parse(text).isReadable());
+    }
+
+    @Test
+    void ignoresSpacesAroundTheValue() {
+        assertEquals(ClusterTag.of(FIRST), ClusterTag.parse(" c1 "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "c1 v2",
+                "v2 c1",
+                "v2 c2 replaces c1",
+                "c2 replaces c1 v2",
+                "forming c2 v2 replaces c1",
+                "restoring c2 on i-0000000a replaces c1 v13",
+                "c1 frozen",
+                "frozen cdf818194e3a8c32",
+                "cdf818194e3a8c32;epoch=3",
+                "c2 replaces",
+                "forming prod",
+                "restoring c2",
+                "restoring on i-0000000a",
+                "replacing c2 on i-0000000a witness i-0000000b replaces c1"
+            })
+    void interpretsNoPartOfALaterOrDamagedValue(String text) {
+        ClusterTag tag = ClusterTag.parse(text);
+
+        assertFalse(tag.isReadable());
+        assertEquals(new ClusterTag(text, List.of(), false, Optional.empty()), tag);
+    }
+
+    @Test
+    void remembersEveryClusterThatServedAndWasReplaced() {
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
+        assertEquals("forming c2 replaces c1", forming.toString());
+
+        ClusterTag third = forming.served(SECOND).replacedBy(THIRD);
+        assertEquals(List.of("c2", "c1"), third.replaced());
+        assertTrue(third.replaces(FIRST) && third.names(THIRD));
+        assertFalse(third.replaces(THIRD));
+    }
+
+    @Test
+    void namesTheClusterThatServesThoughAnotherWasToForm() {
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
+        assertEquals("c1", forming.served(FIRST).toString());
+        assertEquals("c3 replaces c1", forming.served(THIRD).toString());
+    }
+
+    @Test
+    void keepsTheClusterThatAllNodesDeriveTheNextFrom() {
+        ClusterTag forming = ClusterTag.of(FIRST).formingInstead(SECOND, "c1");
+        assertEquals(
+                "forming c3 replaces c1", forming.formingInstead(THIRD, "c1").toString());
+        assertEquals(
+                "forming c3 replaces c2 c1", forming.formingInstead(THIRD, "c2").toString());
+    }
+
+    @Test
+    void fitsIntoATagHoweverOftenClustersAreReplaced() {
+        ClusterTag tag = ClusterTag.of(FIRST);
+        for (int round = 0; round < 50; round++) {
+            ClusterId next = new ClusterId(-1L - round);
+            tag = tag.formingInstead(next, tag.cluster()).served(next);
+        }
+        assertTrue(tag.toString().length() <= 256, tag.toString());
+        assertEquals(tag, ClusterTag.parse(tag.toString()));
+    }
+}

@@ -1,0 +1,49 @@
+package io.etcdaws.rules.membership;
+
+import io.etcdaws.model.Member;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.maintenance.MaintenanceStep.Defragment;
+import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The {@link Invariants} of rule {@code defragment}, whose steps are no decisions. */
+final class MaintenanceInvariants {
+    private MaintenanceInvariants() {}
+
+    static List<String> brokenBy(MaintenanceStep step, World world) {
+        List<String> broken = new ArrayList<>();
+        if (!(step instanceof MaintenanceStep.Action)) {
+            return broken;
+        }
+        if (world.withQuorum.size() != 1
+                || !world.members.stream().allMatch(it -> it.voter() && isUpToDate(it, world))) {
+            broken.add("a member is defragmented only if all are healthy voters and up to date");
+        }
+        if (world.peers(Serving.class).stream().anyMatch(peer -> peer.version().startsWith("3.3."))) {
+            broken.add("a release that can corrupt data is not defragmented");
+        }
+        if (step instanceof Defragment one && leads(one.member(), world) && world.voters.size() > 1) {
+            broken.add("the leader is defragmented only if it is alone");
+        }
+        if (step instanceof TransferLeadership transfer
+                && (!leads(transfer.leader(), world) || leads(transfer.to(), world))) {
+            broken.add("the leadership goes from the leader to another voter");
+        }
+        return broken;
+    }
+
+    /** A member may serve at another address than its listed one. */
+    private static boolean isUpToDate(Member member, World world) {
+        long latest =
+                World.healthyPeers(world.seen).mapToLong(Serving::index).max().orElseThrow();
+        return World.healthyPeers(world.seen)
+                .anyMatch(peer -> peer.self().equals(member.id()) && peer.index() >= latest - 1_000);
+    }
+
+    private static boolean leads(Member member, World world) {
+        return world.firstLeader().equals(Optional.of(member.id()));
+    }
+}

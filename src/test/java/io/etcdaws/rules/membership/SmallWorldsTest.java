@@ -1,0 +1,144 @@
+package io.etcdaws.rules.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.membership.Decision.WaitForOtherNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Every decision in every small world keeps every invariant. */
+@Tag("exhaustive")
+class SmallWorldsTest {
+    /** Detects an accidental drop in the number of worlds. */
+    private static final long AT_LEAST = 1_000_000;
+
+    /** How long a change is overdue: long enough for the turn of the first node, the second, and all nodes. */
+    private static final List<Duration> OVERDUE_FOR =
+            List.of(Duration.ofSeconds(10), Duration.ofSeconds(20), Duration.ofHours(1));
+
+    /** The decisions of each rule. Detects one that the worlds no longer reach. */
+    private static final String REACHED = """
+            complete-launch: complete launching
+            confirm-group-loss: wait for time
+            continue-as-member: write new
+            correct-peer-url: change membership, wait for other node
+            defragment: defragment, transfer leadership, wait
+            enter-warm-pool: complete launching, complete terminating
+            follow-members: wait for others, write proxy
+            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
+            identify-node: wait for others
+            join-cluster: change membership, refuse, wait for others, wait until safe
+            leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
+            leave-if-at-risk: change membership, transfer leadership, wait for others
+            no-change-needed: converged
+            promote-learner: change membership, wait for other node
+            refuse-copied-data: refuse, stop etcd
+            refuse-data-without-log: refuse
+            refuse-unknown-format: refuse
+            remove-dead-member: change membership, wait for other node, wait for others, wait for time
+            remove-stuck-learner: change membership, wait for other node, wait for others
+            replace-lost-disk: change membership, wait until safe
+            replace-root-volume: complete terminating, hold terminating
+            restore-snapshot: hold terminating, set aside, stop etcd, wait for others, wait until safe, write tag
+            set-aside-old-data: set aside, stop etcd, wait for others, wait until safe
+            several-clusters: refuse, wait until safe
+            start-as-added-member: wait until safe, write existing
+            start-with-own-data: keep peers file, write existing
+            tag-group: write tag
+            wait-for-others: wait for others, wait for time
+            wait-for-quorum: wait until safe
+            """;
+
+    private final Map<String, String> broken = new ConcurrentHashMap<>();
+    private final Map<Rule, Set<String>> reached = new ConcurrentHashMap<>();
+
+    @Test
+    void everyDecisionKeepsEveryInvariant() {
+        long worlds = SmallWorlds.each(world -> {
+            if (decideAndCheck(world) instanceof WaitForOtherNode left) {
+                OVERDUE_FOR.forEach(lasting -> decideAndCheck(world.overdue(left.change(), lasting)));
+            }
+            checkStartWithoutPeers(world);
+            checkDefragmentation(world);
+        });
+        assertEquals(Map.of(), broken);
+        assertTrue(worlds >= AT_LEAST, worlds + " worlds only");
+        assertEquals(
+                List.of(),
+                Stream.of(Rule.values())
+                        .filter(rule -> !reached.containsKey(rule))
+                        .toList(),
+                "rules that no world reaches");
+        Set<String> lines = new TreeSet<>();
+        reached.forEach((rule, kinds) -> lines.add(rule + ": " + String.join(", ", new TreeSet<>(kinds))));
+        assertEquals(REACHED.strip(), String.join("\n", lines));
+    }
+
+    private Decision decideAndCheck(World world) {
+        Decision decision = Decider.decide(world.seen, world.policy);
+        noteReached(decision.reason().rule(), Decisions.kind(decision));
+        noteBroken(Invariants.brokenBy(decision, world), decision, world);
+        return decision;
+    }
+
+    /** A start that asks no peer knows as much as a node that is alone. */
+    private void checkStartWithoutPeers(World world) {
+        Observation seen = world.seen;
+        boolean alone = seen.peers().size() == 1 && world.etcdAt(seen.self().address()) instanceof NotServing;
+        if (alone
+                && world.policy.role() == Role.MEMBER
+                && world.policy.periodic().isEmpty()) {
+            var known = new OwnData.Known(
+                    seen.self().id(),
+                    Optional.of(seen.self()),
+                    seen.dataDirectory(),
+                    seen.peersFile(),
+                    seen.group().clusterTag(),
+                    false);
+            OwnData.decideWithoutPeers(known, world.policy)
+                    .filter(decision -> !(decision instanceof Decision.Refuse))
+                    .ifPresent(start -> noteBroken(DiskInvariants.brokenBy(start, world), start, world));
+        }
+    }
+
+    /** On the leader's node, first with all databases due, and then with only the leader's. */
+    private void checkDefragmentation(World world) {
+        Optional<MemberId> own = world.seen.dataDirectory().identity().map(DataDirectory.Identity::member);
+        if (own.isEmpty() || !Defragmentation.isTurnOf(world.seen)) {
+            return;
+        }
+        for (boolean all : List.of(true, false)) {
+            MaintenanceStep step = Defragmentation.next(
+                    world.seen, (member, database) -> all || member.id().equals(own.get()));
+            noteReached(Rule.DEFRAGMENT, Decisions.inWords(step.getClass()));
+            noteBroken(MaintenanceInvariants.brokenBy(step, world), step, world);
+        }
+    }
+
+    private void noteReached(Rule rule, String kind) {
+        reached.computeIfAbsent(rule, first -> ConcurrentHashMap.newKeySet()).add(kind);
+    }
+
+    private void noteBroken(List<String> invariants, Object decision, World world) {
+        for (String invariant : invariants) {
+            broken.computeIfAbsent(
+                    invariant, first -> decision + "\n in " + world.policy + "\n seeing " + world.seen + "\n");
+        }
+    }
+}
