@@ -18,7 +18,7 @@ COPY target/etcd-aws.jar /opt/etcd-aws/
 # A class archive saves memory and halves the start time. As in scripts/etcd-aws, a rehearsal on a loopback address creates it.
 # It is valid only for this Java and this jar at these paths.
 RUN /opt/etcd-aws/java/bin/java -XX:ArchiveClassesAtExit=/opt/etcd-aws/classes.jsa -XX:TieredStopAtLevel=1 \
-        -XX:+UseSerialGC -Xlog:disable -cp /opt/etcd-aws/etcd-aws.jar io.etcdaws.cli.Rehearsal >/tmp/rehearsal.log 2>&1 \
+        -XX:+UseSerialGC -Xlog:disable -cp /opt/etcd-aws/etcd-aws.jar io.etcdaws.startup.Rehearsal >/tmp/rehearsal.log 2>&1 \
     || { cat /tmp/rehearsal.log >&2; exit 1; }
 # The health check, because the image has no curl.
 RUN mkdir -p /source \

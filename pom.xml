@@ -68,7 +68,7 @@
     <lab.suffix/>
     <lab.reports>${project.build.directory}/failsafe-reports${lab.suffix}</lab.reports>
 
-    <main.class>io.etcdaws.cli.Main</main.class>
+    <main.class>io.etcdaws.startup.Main</main.class>
   </properties>
 
   <dependencyManagement>

@@ -2,6 +2,7 @@ package io.etcdaws;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,19 +30,31 @@ class ArchitectureTest {
     private static final JavaClasses PROGRAM = new ClassFileImporter()
             .importUrl(Decider.class.getProtectionDomain().getCodeSource().getLocation());
 
-    private static final ArchRule MEMBERSHIP_IS_PURE =
-            classes().that().resideInAPackage("io.etcdaws.membership..").should(new Purity());
+    private static final String[] PURE = {"io.etcdaws.model..", "io.etcdaws.rules.."};
 
-    /** The other packages that a package may use. {@code cli} may use all, and a package without an entry none. */
+    private static final ArchRule RULES_ARE_PURE =
+            classes().that().resideInAnyPackage(PURE).should(new Purity());
+
+    /** Every package but the sandbox's may use these. */
+    private static final List<String> FOR_ALL = List.of("model", "rules", "files");
+
+    /** The other packages that a package may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
-            entry("aws", List.of("membership")),
-            entry("etcd", List.of("membership")),
-            entry("peersfile", List.of("membership")),
-            entry("reconcile", List.of("membership", "aws", "etcd", "peersfile")),
-            entry("snapshot", List.of("membership", "aws", "etcd")),
-            entry("restore", List.of("membership", "etcd", "peersfile", "reconcile", "snapshot")),
-            entry("management", List.of("membership", "etcd", "reconcile", "view")),
-            entry("sandbox", List.of("sandbox.aws", "view")));
+            entry("reconcile", List.of("aws", "etcd", "peersfile", "datadir")),
+            entry("snapshot", List.of("aws", "etcd")),
+            entry("restore", List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot")),
+            entry("management", List.of("etcd", "reconcile", "view")),
+            entry("sandbox", List.of("view")),
+            entry("config", List.of("aws", "etcd", "peersfile", "datadir", "reconcile")),
+            entry("logging", List.of("config")));
+
+    /** These put the parts together, and may use all that does not use them. */
+    private static final List<String> ON_TOP = List.of("assembly", "cli", "node", "commands", "startup");
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.etcdaws.(**)").should().beFreeOfCycles().check(PROGRAM);
+    }
 
     @Test
     void packagesUseOnlyTheAllowedPackages() {
@@ -50,34 +63,40 @@ class ArchitectureTest {
     }
 
     private static boolean isAllowed(Dependency dependency) {
-        String user = dependency.getOriginClass().getPackageName().replace(ROOT, "");
-        String used = dependency.getTargetClass().getPackageName().replace(ROOT, "");
-        return !dependency.getTargetClass().getBaseComponentType().getName().startsWith(ROOT)
-                || user.equals("cli")
+        String user = partOf(dependency.getOriginClass());
+        JavaClass target = dependency.getTargetClass().getBaseComponentType();
+        String used = partOf(target);
+        return !target.getName().startsWith(ROOT)
+                || ON_TOP.contains(user)
                 || user.equals(used)
+                || (FOR_ALL.contains(used) && !user.equals("sandbox"))
                 || MAY_USE.getOrDefault(user, List.of()).contains(used);
     }
 
+    private static String partOf(JavaClass type) {
+        return type.getPackageName().replace(ROOT, "").replaceFirst("\\..*", "");
+    }
+
     @Test
-    void membershipSeesOnlyTheJdk() {
+    void theRulesSeeOnlyTheJdk() {
         classes()
                 .that()
-                .resideInAPackage("io.etcdaws.membership")
+                .resideInAnyPackage(PURE)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.etcdaws.membership", "java..", "org.jspecify.annotations")
+                .resideInAnyPackage("io.etcdaws.model..", "io.etcdaws.rules..", "java..", "org.jspecify.annotations")
                 .check(PROGRAM);
     }
 
     @Test
-    void membershipIsPure() {
-        MEMBERSHIP_IS_PURE.check(PROGRAM);
+    void theRulesArePure() {
+        RULES_ARE_PURE.check(PROGRAM);
     }
 
     @TestFactory
     Stream<DynamicTest> everyKindOfImpurityIsRejected() {
         JavaClasses imported = new ClassFileImporter().importClasses(ImpureSamples.class);
-        String report = MEMBERSHIP_IS_PURE.evaluate(imported).getFailureReport().toString();
+        String report = RULES_ARE_PURE.evaluate(imported).getFailureReport().toString();
         JavaClass samples = imported.get(ImpureSamples.class);
         return Stream.concat(samples.getMethods().stream(), samples.getFields().stream())
                 .map(sample -> dynamicTest(
@@ -89,7 +108,7 @@ class ArchitectureTest {
     void onlyTheSettingsReadConfiguration() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.etcdaws.cli")
+                .resideOutsideOfPackage("io.etcdaws.config")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("com.typesafe.config..")

@@ -2,7 +2,7 @@ package io.etcdaws;
 
 import static java.util.Optional.empty;
 
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Continuity;

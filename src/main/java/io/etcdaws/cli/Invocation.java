@@ -1,50 +1,38 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 
-/** A parsed command line. */
-record Invocation(Command command, Map<Option, Object> options, Optional<String> argument) {
-    boolean has(Option option) {
-        return options.containsKey(option);
+/**
+ * A parsed command line. Each value was checked by the parser of its option.
+ *
+ * @param given the options, in the order of the command line
+ */
+public record Invocation(Command command, List<Given> given, Optional<String> argument) {
+    /** An option with its value as it was typed, which is empty for a flag. */
+    public record Given(String name, String value) {}
+
+    public boolean has(Option<?> option) {
+        return given.stream().anyMatch(it -> it.name().equals(option.name()));
     }
 
-    <T> Optional<T> value(Option option, Class<T> type) {
-        return Optional.ofNullable(type.cast(options.get(option)));
+    /** The last value. */
+    public <T> Optional<T> value(Option<T> option) {
+        return given.stream()
+                .filter(it -> it.name().equals(option.name()))
+                .reduce((earlier, later) -> later)
+                .map(it -> option.parser().apply(it.value()));
     }
 
-    OutputFormat output() {
-        return value(Option.OUTPUT, OutputFormat.class).orElse(OutputFormat.TEXT);
+    public OutputFormat output() {
+        return value(Options.OUTPUT).orElse(OutputFormat.TEXT);
     }
 
-    /** The mode of the reconciler. Commands only use it to observe. */
-    Mode mode() {
-        if (command != Command.RUN || has(Option.DRY_RUN)) {
-            return Mode.PLAN;
-        }
-        return has(Option.ONCE) ? Mode.ONCE : Mode.PERIODIC;
-    }
-
-    boolean usesPeriodicRules() {
-        return decides() && !has(Option.ONCE);
-    }
-
-    /** The cluster in {@code --force-new-cluster}. */
-    Optional<String> givenUp() {
-        return forcesNewCluster().filter(cluster -> !cluster.equals(Option.NO_VALUE));
-    }
-
-    /** Whether {@code --force-new-cluster} has no value. An empty text is a value: it may come from a variable that is not set. */
-    boolean overrulesTag() {
-        return forcesNewCluster().equals(Optional.of(Option.NO_VALUE));
-    }
-
-    private Optional<String> forcesNewCluster() {
-        return decides() ? value(Option.FORCE_NEW_CLUSTER, String.class) : Optional.empty();
-    }
-
-    private boolean decides() {
-        return command == Command.RUN || command == Command.PLAN;
+    /** The options that were given, and that the command does not use. */
+    public List<String> ignored() {
+        return command.usage().ignored().stream()
+                .filter(this::has)
+                .map(Option::name)
+                .toList();
     }
 }

@@ -10,20 +10,20 @@ import org.slf4j.LoggerFactory;
  * Makes sure that the process exits. Blocked threads, for example in a credential process or a name lookup, could keep
  * it alive, and so could shutdown hooks.
  */
-final class ProcessExit {
+public final class ProcessExit {
     private static final Duration TIME_TO_TELL = Duration.ofSeconds(1);
 
     private ProcessExit() {}
 
     /** Exits, and halts if that takes too long. */
-    static void exit(ExitCode code, Duration timeForHooks) {
+    public static void exit(ExitCode code, Duration timeForHooks) {
         after(timeForHooks, () -> Runtime.getRuntime().halt(code.code()));
         System.out.flush();
         System.err.flush();
         System.exit(code.code());
     }
 
-    static void halt(Duration limit) {
+    public static void halt(Duration limit) {
         after(TIME_TO_TELL, () -> Runtime.getRuntime().halt(ExitCode.TIMED_OUT.code()));
         Logger log = LoggerFactory.getLogger(ProcessExit.class);
         log.error(
@@ -34,7 +34,7 @@ final class ProcessExit {
     }
 
     /** Runs an action later on a daemon thread. Interrupt the thread to cancel the action. */
-    static Thread after(Duration time, Runnable action) {
+    public static Thread after(Duration time, Runnable action) {
         Thread thread = new Thread(
                 () -> {
                     try {

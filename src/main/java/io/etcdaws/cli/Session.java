@@ -1,124 +1,122 @@
 package io.etcdaws.cli;
 
-import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.aws.AwsGroupActions;
-import io.etcdaws.aws.AwsGroupSource;
-import io.etcdaws.aws.BlockingCall;
-import io.etcdaws.aws.CallListener;
-import io.etcdaws.etcd.CredentialFiles;
-import io.etcdaws.etcd.CredentialsException;
-import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.etcd.EtcdSettings;
-import io.etcdaws.etcd.HttpEtcdClient;
-import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.model.Address;
-import io.etcdaws.model.Endpoint;
-import io.etcdaws.model.Observation;
+import io.etcdaws.aws.AwsClients;
+import io.etcdaws.config.Overrides;
+import io.etcdaws.config.Settings;
+import io.etcdaws.logging.Logging;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.ReconcileSettings.Mode;
-import io.etcdaws.reconcile.Reconciler;
-import io.etcdaws.reconcile.RoundListener;
-import io.etcdaws.reconcile.RunResult;
-import io.etcdaws.snapshot.SnapshotStore;
-import io.etcdaws.snapshot.Snapshots;
+import java.io.Closeable;
+import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
-import java.util.HashMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
-/** A command's access to the terminal, AWS, etcd and the snapshots. All methods block. */
-final class Session implements AutoCloseable {
-    final Invocation invocation;
-    final Settings settings;
-    final PrintStream results;
-    private final ActorSystem<Void> system;
-    private final Map<URI, SnapshotStore> stores = new HashMap<>();
-    private int observations;
+/** One run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
+public final class Session implements AutoCloseable {
+    private final Invocation invocation;
+    private final CommandTree commands;
+    private final Map<String, String> environment;
+    private final Terminal terminal;
+    private final Deque<Closeable> opened = new ArrayDeque<>();
+    private @Nullable Settings settings;
+    private @Nullable ActorSystem<Void> system;
+    private @Nullable ClusterAccess cluster;
 
-    Session(Invocation invocation, Settings settings, PrintStream results) {
-        if (settings.reconcile().mode() != Mode.PLAN) {
-            throw new IllegalArgumentException("the reconciler of a command must only observe");
-        }
+    Session(Invocation invocation, CommandTree commands, Map<String, String> environment, Terminal terminal) {
         this.invocation = invocation;
-        this.settings = settings;
-        this.results = results;
-        this.system = settings.start(Behaviors.empty());
+        this.commands = commands;
+        this.environment = environment;
+        this.terminal = terminal;
     }
 
-    /** Observes for one round. Changes nothing. */
-    Observation observe() throws CommandFailed {
-        CompletableFuture<Observation> seen = new CompletableFuture<>();
-        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
-        CompletionStage<RunResult> ended = outcome;
-        ended.whenComplete((end, failure) -> {
-            if (failure != null) {
-                seen.completeExceptionally(failure);
-            } else if (end.observation().isPresent()) {
-                seen.complete(end.observation().get());
-            } else {
-                seen.completeExceptionally(new CommandFailed(end.exitCode(), end.message()));
-            }
-        });
-        // A plan that waits for time to pass would go on after its first round.
-        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
-        observations++;
-        ActorRef<Reconciler.Command> reconciler =
-                system.systemActorOf(assembly.reconciler(outcome), "observation-" + observations, Props.empty());
-        try {
-            return seen.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof CommandFailed failed) {
-                throw failed;
-            }
-            throw e;
-        } finally {
-            reconciler.tell(new Reconciler.Finish());
+    public Invocation invocation() {
+        return invocation;
+    }
+
+    public CommandTree commands() {
+        return commands;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    public Terminal terminal() {
+        return terminal;
+    }
+
+    /** From here on only warnings are logged, because the results are on standard output. */
+    public Settings settings() {
+        if (settings == null) {
+            Overrides overrides =
+                    Overrides.observing(invocation.value(Options.CONFIG), invocation.value(Options.TIMEOUT));
+            settings = Settings.load(overrides, environment);
+            Logging.apply(Logging.quiet(settings.log()));
         }
+        return settings;
     }
 
-    /** Begins to read a snapshot from the member at an address. */
-    MemberSnapshot snapshot(Address address) throws CredentialsException {
-        return EtcdException.await(client().snapshot(endpoint(address)));
-    }
-
-    /** The group's snapshots at a location. */
-    Snapshots snapshots(URI location, Observation seen) {
-        SnapshotStore store = stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, seen, system));
-        return Snapshots.of(store, seen.group().name());
-    }
-
-    HttpEtcdClient client() throws CredentialsException {
-        EtcdSettings etcd = settings.etcd();
-        return new HttpEtcdClient(system, etcd, new CredentialFiles(etcd).load());
-    }
-
-    Endpoint endpoint(Address address) {
-        return settings.etcd().endpoint(address);
-    }
-
-    <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
-        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
-        try {
-            return BlockingCall.await(settings.aws(), () -> action.apply(group.actions()));
-        } catch (AwsFailure e) {
-            throw new CommandFailed(ExitCode.AWS, e.getMessage());
-        } finally {
-            group.close();
+    public ClusterAccess cluster() {
+        if (cluster == null) {
+            cluster = new ClusterAccess(settings(), system(settings()));
+            atEnd(cluster::close);
         }
+        return cluster;
+    }
+
+    /** Clients for any API of AWS, with the network and the metadata service of these settings. */
+    public AwsClients aws(Settings used) {
+        AwsClients clients = new AwsClients(system(used), used.aws());
+        atEnd(clients::close);
+        return clients;
+    }
+
+    private ActorSystem<Void> system(Settings used) {
+        if (system == null) {
+            system = used.start(Behaviors.empty());
+            atEnd(system::terminate);
+        }
+        return system;
+    }
+
+    /** Reports progress. */
+    public void say(String line) {
+        terminal.dialog(invocation.output()).println(line);
+    }
+
+    /** Asks a question that has the answers yes and no. */
+    public boolean confirm(String question) throws CommandFailed {
+        PrintStream dialog = terminal.dialog(invocation.output());
+        dialog.print(question + " [y/N] ");
+        dialog.flush();
+        String answer = terminal.readLine()
+                .orElseThrow(
+                        () -> new CommandFailed(
+                                ExitCode.CONFIGURATION,
+                                "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed"));
+        return answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?");
+    }
+
+    /** Closes something when the command ends, for example a temporary file of its plan. The last one is closed first. */
+    public void atEnd(Closeable resource) {
+        opened.push(resource);
     }
 
     @Override
-    public void close() {
-        stores.values().forEach(SnapshotStore::close);
-        system.terminate();
+    public void close() throws IOException {
+        if (!opened.isEmpty()) {
+            Closeable last = opened.pop();
+            try {
+                last.close();
+            } finally {
+                close();
+            }
+        }
     }
 }

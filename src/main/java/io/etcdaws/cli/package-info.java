@@ -1,4 +1,4 @@
-/** Command line, settings, logging and exit codes. The only package that uses all others. */
+/** What all commands share: how they declare options, plan, apply and report. */
 @NullMarked
 package io.etcdaws.cli;
 

@@ -3,11 +3,9 @@ package io.etcdaws.etcd;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.SeenCluster;
 import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.maintenance.DefragmentationSchedule;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
-import io.etcdaws.rules.maintenance.MaintenanceStep.Nothing;
-import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
 import io.etcdaws.rules.membership.Rule;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -43,9 +42,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
     private final Duration interval;
     private final Consumer<OptionalLong> quota;
     private Instant nextQuota = Instant.MIN;
-    private Instant nextCheck = Instant.MIN;
-    private boolean unfinished;
-    private boolean failed;
+    private DefragmentationSchedule schedule;
     private boolean busy;
 
     private DatabaseKeeper(
@@ -54,6 +51,7 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         this.defragmenter = defragmenter;
         this.interval = interval;
         this.quota = quota;
+        this.schedule = DefragmentationSchedule.every(interval);
     }
 
     /** Creates a keeper that checks again after {@code interval} if there is nothing to do. */
@@ -73,18 +71,14 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
     private Behavior<Command> onObserved(Observed message) {
         Observation seen = message.observation();
         reportQuota(seen);
-        if (!Defragmentation.isTurnOf(seen)) {
-            // A new leader's node goes on where the last one stopped.
-            nextCheck = Instant.MIN;
-            return this;
-        }
-        boolean due = !seen.now().isBefore(nextCheck);
-        if (!busy && (due || (!failed && (unfinished || noSpace(seen))))) {
+        schedule = schedule.observed(seen);
+        if (!busy && schedule.wantsStep(seen)) {
             busy = true;
             Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-            nextCheck = due ? seen.now().plus(interval) : nextCheck;
+            DefragmentationSchedule before = schedule;
+            schedule = schedule.started(seen);
             CompletionStage<MaintenanceStep> taken =
-                    defragmenter.quota(seen).thenApplyAsync(limit -> take(seen, limit, due), blocking);
+                    defragmenter.quota(seen).thenApplyAsync(limit -> take(seen, before.plan(seen, limit)), blocking);
             getContext().pipeToSelf(taken, (step, why) -> why == null ? new Taken(step, seen) : new Failed(why, seen));
         }
         return this;
@@ -99,35 +93,20 @@ public final class DatabaseKeeper extends AbstractBehavior<DatabaseKeeper.Comman
         }
     }
 
-    private static boolean noSpace(Observation seen) {
-        return SeenCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
-    }
-
-    private MaintenanceStep take(Observation seen, OptionalLong quota, boolean due) {
-        return defragmenter.takeNext(
-                seen, now -> next(now, quota, due), step -> log.info("decided to {} (rule {})", step, Rule.DEFRAGMENT));
-    }
-
-    /** etcd may not know yet what is free, so one member tries. Its database then shows whether the others should follow. */
-    private static MaintenanceStep next(Observation seen, OptionalLong quota, boolean due) {
-        MaintenanceStep next = Defragmentation.next(seen, quota);
-        boolean tries = next instanceof Nothing && due && noSpace(seen);
-        return tries ? Defragmentation.next(seen, (member, database) -> true) : next;
+    private MaintenanceStep take(Observation seen, Function<Observation, MaintenanceStep> plan) {
+        return defragmenter.takeNext(seen, plan, step -> log.info("decided to {} (rule {})", step, Rule.DEFRAGMENT));
     }
 
     private Behavior<Command> onTaken(MaintenanceStep step, Observation seen) {
         busy = false;
-        failed = false;
         log.debug("the last step was to {} (rule {})", step, Rule.DEFRAGMENT);
-        unfinished = step instanceof MaintenanceStep.Action;
-        nextCheck = step instanceof Wait && noSpace(seen) ? Instant.MIN : nextCheck;
+        schedule = schedule.taken(step, seen);
         return this;
     }
 
     private Behavior<Command> onFailed(Failed message) {
         busy = false;
-        failed = true;
-        nextCheck = message.seen().now().plus(interval);
+        schedule = schedule.afterFailure(message.seen());
         String why = EtcdException.of(message.why()).detail();
         log.warn("cannot defragment etcd's databases: {}; trying again in {}", why, Describe.duration(interval));
         return this;

@@ -18,12 +18,15 @@ public enum ExitCode {
     TIMED_OUT(6),
     /** To continue would risk data or quorum. */
     REFUSED(7),
-    /** The peers file cannot be written. */
+    /** A file on this machine cannot be read or written: the peers file, a snapshot or etcd's data. */
     PEERS_FILE(8),
     /** etcd refused the membership change. */
     ETCD_REFUSED(9),
     /** A check of {@code doctor} failed. */
     UNHEALTHY(10);
+
+    /** Any failure of a command that once was a script, such as {@code setup}. */
+    public static final ExitCode FAILED = BUG;
 
     private final int code;
 

@@ -57,10 +57,9 @@ public final class Restore {
      * @param source the data to restore: {@code latest}, a snapshot's id, a file, or {@code -} for standard input
      * @param until the latest snapshot must not be newer than this
      * @param replace whether a cluster that serves may be replaced
-     * @param dryRun whether only the plan is shown
      * @param timeout how long the restore waits for the other nodes, and for etcd
      */
-    public record Request(String source, Optional<Instant> until, boolean replace, boolean dryRun, Duration timeout) {
+    public record Request(String source, Optional<Instant> until, boolean replace, Duration timeout) {
         /** The data that is asked for, as the operator wrote it. */
         private String data() {
             return source + until.map(time -> " --at " + time).orElse("");
@@ -85,40 +84,54 @@ public final class Restore {
         this.request = request;
     }
 
-    /** Restores the data, or finishes a restore that was interrupted. */
-    public void run() throws CommandFailed, IOException {
+    /** Chooses the data, or finds a restore that was interrupted. Standard input is kept in a file until {@link #deleteFetched}. */
+    public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
         Observation seen = observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
         Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, data.isPlaced(), seen));
-        Optional<ClusterId> prepared = data.prepared().filter(id -> Restoring.mayResume(id, seen));
+        Optional<ClusterId> underWay = placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, seen)));
+        if (underWay.isPresent() && isSameRequest()) {
+            return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
+        }
+        refuse(Restoring.mayBegin(seen, request.replace()));
+        RestorePlan.Begin plan = sources.choose(seen);
+        refuse(oldMembersOutside(plan.source(), seen));
+        return plan;
+    }
+
+    /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
+    public ClusterId apply(RestorePlan plan) throws CommandFailed, IOException {
+        plan.lines().forEach(site::say);
         try {
-            boolean underWay = placed.isPresent() || prepared.isPresent();
-            if (underWay && !request.dryRun() && isSameRequest()) {
-                site.say("Finishing the interrupted restore");
-                if (placed.isPresent()) {
-                    finish(placed.get());
-                } else {
-                    takeLock();
-                    place(prepared.get(), seen.self());
-                }
-                return;
-            }
-            refuse(Restoring.mayBegin(seen, request.replace()));
-            Source source = sources.choose(seen);
-            refuse(oldMembersOutside(source, seen));
-            if (request.dryRun()) {
-                site.say("Nothing was changed");
-            } else if (site.confirm("Replace the data of group " + seen.group().name() + "?")) {
-                takeLock();
-                restore(source);
-            } else {
-                throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
-            }
+            return plan instanceof RestorePlan.Finish interrupted
+                    ? resume(interrupted)
+                    : begin((RestorePlan.Begin) plan);
         } finally {
-            data.deleteFetched();
             lock.release();
         }
+    }
+
+    public void deleteFetched() throws IOException {
+        data.deleteFetched();
+    }
+
+    private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
+        if (plan.placed()) {
+            finish(plan.cluster());
+        } else {
+            takeLock();
+            place(plan.cluster(), plan.self());
+        }
+        return plan.cluster();
+    }
+
+    private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        if (!site.confirm("Replace the data of group " + plan.group() + "?")) {
+            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+        }
+        takeLock();
+        return restore(plan.source());
     }
 
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
@@ -165,7 +178,7 @@ public final class Restore {
         }
     }
 
-    private void restore(Source source) throws CommandFailed, IOException {
+    private ClusterId restore(Source source) throws CommandFailed, IOException {
         Observation seen = request.replace() ? requireMayBegin() : awaitLoss();
         Optional<ClusterTag> present = Restoring.presentTag(seen);
         if (present.isPresent()) {
@@ -174,6 +187,7 @@ public final class Restore {
         sources.fetch(source, seen);
         ClusterId restored = prepare(source, seen.self());
         place(restored, seen.self());
+        return restored;
     }
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */

@@ -15,7 +15,7 @@ import java.util.List;
  * @param version which state of the data it holds
  * @param members where the members of its cluster were, if that is known
  */
-record Source(String name, Path file, Kind kind, DataVersion version, List<Address> members) {
+public record Source(String name, Path file, Kind kind, DataVersion version, List<Address> members) {
     enum Kind {
         /** A snapshot that ends with its checksum. */
         SNAPSHOT,

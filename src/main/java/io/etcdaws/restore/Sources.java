@@ -34,31 +34,32 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     private static final String STANDARD_INPUT = "-";
 
     /** The data to restore. Shows the operator what it is, and what is newer. */
-    Source choose(Observation seen) throws CommandFailed, IOException {
+    RestorePlan.Begin choose(Observation seen) throws CommandFailed, IOException {
+        List<String> lines = new ArrayList<>();
         Optional<ClusterTag> tag = seen.group().clusterTag();
         Optional<Source> own = own(seen);
-        Source source = find(seen, own);
-        site.say("Data to restore: " + source);
+        Source source = find(seen, own, lines);
+        lines.add("Data to restore: " + source);
         if (source.version().cluster().isEmpty()) {
-            site.say("The file does not say which cluster it is from; check that it is the right one");
+            lines.add("The file does not say which cluster it is from; check that it is the right one");
         }
         if (source.kind() == Kind.OWN_DATABASE && !data.isInUse()) {
-            site.say(
+            lines.add(
                     "etcd does not run here. If it was killed, the last writes before that may be missing. To include them, let etcd"
                             + " start first: systemctl start etcd");
         }
         own.filter(it -> it.version().isNewerThan(source.version(), tag))
-                .ifPresent(newer -> site.say("Later changes that will be lost: " + newer));
+                .ifPresent(newer -> lines.add("Later changes that will be lost: " + newer));
         if (!tool.raisesRevisions()) {
-            site.say(
+            lines.add(
                     "etcd's tool is older than 3.4.27 or 3.5.10, so clients that watch keys do not notice the restore: restart them after it");
         }
-        compare(source, seen);
-        return source;
+        compare(source, seen, lines);
+        return new RestorePlan.Begin(source, seen.group().name(), lines);
     }
 
     /** Reports which other nodes have later changes, or may have. */
-    private void compare(Source source, Observation seen) {
+    private void compare(Source source, Observation seen, List<String> lines) {
         List<String> unknown = new ArrayList<>();
         for (Instance instance : seen.group().instances()) {
             if (instance.id().equals(seen.self().id()) || instance.state().terminal()) {
@@ -71,20 +72,20 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
             if (revision.isEmpty()) {
                 unknown.add(instance.id().toString());
             } else if (revision.getAsLong() > source.version().revision()) {
-                site.say("Later changes that will be lost: the data on " + instance.id() + " (revision "
+                lines.add("Later changes that will be lost: the data on " + instance.id() + " (revision "
                         + revision.getAsLong() + "). To keep them, restore on that node");
             }
         }
         if (!unknown.isEmpty()) {
-            site.say("Cannot read the revision of the data on " + String.join(", ", unknown)
+            lines.add("Cannot read the revision of the data on " + String.join(", ", unknown)
                     + ". If it may have later changes, start its etcd first");
         }
     }
 
-    private Source find(Observation seen, Optional<Source> own) throws CommandFailed, IOException {
+    private Source find(Observation seen, Optional<Source> own, List<String> lines) throws CommandFailed, IOException {
         String wanted = request.source();
         if (wanted.equals(LATEST)) {
-            return latest(seen, own);
+            return latest(seen, own, lines);
         }
         if (wanted.equals(STANDARD_INPUT)) {
             return file("standard input", received(System.in));
@@ -99,7 +100,8 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     }
 
     /** The latest snapshot, or this node's own data if that is newer and the operator does not want to go back in time. */
-    private Source latest(Observation seen, Optional<Source> own) throws CommandFailed, IOException {
+    private Source latest(Observation seen, Optional<Source> own, List<String> lines)
+            throws CommandFailed, IOException {
         Optional<ClusterTag> tag = seen.group().clusterTag();
         Optional<Snapshots> snapshots = site.snapshots(seen);
         Catalog catalog = snapshots.isEmpty()
@@ -113,7 +115,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
                         .isEmpty())
                 .or(() -> stored);
         for (Catalog.Unreadable unreadable : catalog.unreadable()) {
-            skipOrRefuse(unreadable, latest, tag);
+            skipOrRefuse(unreadable, latest, tag, lines);
         }
         return latest.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,
@@ -124,13 +126,14 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
     }
 
     /** Only the operator may choose older data than the latest. */
-    private void skipOrRefuse(Catalog.Unreadable unreadable, Optional<Source> latest, Optional<ClusterTag> tag)
+    private void skipOrRefuse(
+            Catalog.Unreadable unreadable, Optional<Source> latest, Optional<ClusterTag> tag, List<String> lines)
             throws CommandFailed {
         boolean tooLate = request.until().filter(unreadable.id().at()::isAfter).isPresent();
         if (tooLate
                 || latest.filter(it -> !it.version().mayBeOlderThan(unreadable.id(), tag))
                         .isPresent()) {
-            site.say("Skipping a snapshot, because etcd-aws " + unreadable);
+            lines.add("Skipping a snapshot, because etcd-aws " + unreadable);
             return;
         }
         String other = latest.filter(it -> it.kind() == Kind.STORED)

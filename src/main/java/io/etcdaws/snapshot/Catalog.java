@@ -3,6 +3,7 @@ package io.etcdaws.snapshot;
 import io.etcdaws.model.SnapshotId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** All snapshots of a group, the newest first. One that cannot be read does not hide the others. */
@@ -20,11 +21,18 @@ public record Catalog(List<Snapshot> readable, List<Unreadable> unreadable) {
         unreadable = List.copyOf(unreadable);
     }
 
-    /** Fails with the name and the problem of each snapshot that cannot be read. */
-    public void requireAllReadable() throws IOException {
-        if (!unreadable.isEmpty()) {
-            String problems = unreadable.stream().map(Unreadable::toString).collect(Collectors.joining("; "));
-            throw new IOException(problems, unreadable.get(0).failure().getCause());
+    /** The name and the problem of each snapshot that cannot be read. */
+    public Optional<IOException> problem() {
+        String problems = unreadable.stream().map(Unreadable::toString).collect(Collectors.joining("; "));
+        return unreadable.stream()
+                .findFirst()
+                .map(first -> new IOException(problems, first.failure().getCause()));
+    }
+
+    void requireAllReadable() throws IOException {
+        Optional<IOException> problem = problem();
+        if (problem.isPresent()) {
+            throw problem.get();
         }
     }
 }

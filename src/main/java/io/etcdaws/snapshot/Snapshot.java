@@ -12,6 +12,7 @@ import io.etcdaws.model.SnapshotId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The description of a snapshot. It is kept as a small JSON file beside the data.
@@ -49,8 +50,13 @@ public record Snapshot(
         members = List.copyOf(members);
     }
 
-    /** As it is kept, and printed for programs. */
+    /** As it is kept. */
     public String toJson() {
+        return GSON.toJson(toJsonTree()) + "\n";
+    }
+
+    /** As it is kept, and printed for programs. */
+    public JsonObject toJsonTree() {
         JsonObject json = new JsonObject();
         json.add("format", FORMAT);
         json.addProperty("id", id.toString());
@@ -60,7 +66,12 @@ public record Snapshot(
         json.addProperty("sha256", sha256);
         json.addProperty("etcdVersion", etcdVersion);
         json.add("members", GSON.toJsonTree(members));
-        return GSON.toJson(json) + "\n";
+        return json;
+    }
+
+    /** One line for people. */
+    public String summary() {
+        return String.format(Locale.ROOT, "%s  revision %d, %.1f MB, etcd %s", id, revision, size / 1e6, etcdVersion);
     }
 
     /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */

@@ -83,10 +83,16 @@ public final class Snapshots {
 
     /** The newest readable snapshot of a cluster. One from the future, of a node whose clock was ahead, must not hide all others. */
     public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
-        return ids(DESCRIPTION::equals)
-                .filter(id -> id.cluster().equals(cluster) && !id.at().isAfter(now))
-                .filter(this::isReadable)
-                .findFirst();
+        return newest(ids(DESCRIPTION::equals).filter(id -> id.cluster().equals(cluster)), now);
+    }
+
+    /** The same of any cluster. */
+    public Optional<SnapshotId> newest(Instant now) throws IOException {
+        return newest(ids(DESCRIPTION::equals), now);
+    }
+
+    private Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
+        return ids.filter(id -> !id.at().isAfter(now)).filter(this::isReadable).findFirst();
     }
 
     private boolean isReadable(SnapshotId id) {
@@ -234,11 +240,7 @@ public final class Snapshots {
     }
 
     /** The snapshots that are no longer needed. */
-    public List<SnapshotId> unneeded(Instant now) throws IOException {
-        return unneeded(catalog(), now);
-    }
-
-    private List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
+    public List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
         List<SnapshotId> readable =
                 catalog.readable().stream().map(Snapshot::id).toList();
         List<SnapshotId> notUnderstood = Stream.concat(
@@ -249,17 +251,22 @@ public final class Snapshots {
                 .toList();
     }
 
+    /** Deletes the snapshots that are no longer needed. Fails at the end if some could not be deleted or read. */
+    public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
+        Catalog catalog = catalog();
+        delete(unneeded(catalog, now), deleted);
+        catalog.requireAllReadable();
+    }
+
     /**
-     * Deletes the snapshots that are no longer needed. One that cannot be deleted, for example because of a bucket policy, does not keep
-     * the others.
+     * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
      *
      * @param deleted receives each one that was deleted
-     * @throws IOException at the end, if some could not be deleted or read
+     * @throws IOException at the end, if some could not be deleted
      */
-    public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
+    public void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        Catalog catalog = catalog();
-        for (SnapshotId id : unneeded(catalog, now)) {
+        for (SnapshotId id : unneeded) {
             try {
                 delete(id);
                 deleted.accept(id);
@@ -272,7 +279,6 @@ public final class Snapshots {
             throw new IOException(
                     "cannot delete all snapshots that are no longer needed: " + last.getMessage(), last.getCause());
         }
-        catalog.requireAllReadable();
     }
 
     /** The snapshot that was last proven to be good by a drill. */

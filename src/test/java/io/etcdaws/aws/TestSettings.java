@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Node;

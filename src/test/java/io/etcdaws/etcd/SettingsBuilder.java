@@ -1,6 +1,6 @@
 package io.etcdaws.etcd;
 
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

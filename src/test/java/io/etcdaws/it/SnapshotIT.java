@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.snapshot.S3Store;

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
 import io.etcdaws.etcd.Credentials.Expiry;

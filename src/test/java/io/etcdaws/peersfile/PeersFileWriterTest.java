@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.InitialCluster.Entry;
 import io.etcdaws.model.InitialCluster.State;

@@ -2,7 +2,7 @@ package io.etcdaws.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.time.Instant;

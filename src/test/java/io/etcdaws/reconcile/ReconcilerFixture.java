@@ -20,7 +20,7 @@ import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.MembershipChanger.Apply;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.cli.PresentCommands;
-import io.etcdaws.cli.PresentConfiguration;
-import io.etcdaws.cli.PresentJson;
+import io.etcdaws.commands.PresentCommands;
+import io.etcdaws.commands.PresentJson;
+import io.etcdaws.config.PresentConfiguration;
 import io.etcdaws.management.PresentEndpoint;
 import io.etcdaws.sandbox.PresentSandbox;
 import java.io.File;

@@ -71,8 +71,18 @@ class RestoreTest {
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
         Target target = new Target(data, directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
-        Request request = new Request(source, Optional.empty(), replace, dryRun, TIMEOUT);
-        new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request).run();
+        Request request = new Request(source, Optional.empty(), replace, TIMEOUT);
+        Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request);
+        try {
+            RestorePlan plan = restore.plan();
+            if (dryRun) {
+                plan.lines().forEach(site::say);
+            } else {
+                restore.apply(plan);
+            }
+        } finally {
+            restore.deleteFetched();
+        }
     }
 
     private String inPlace() throws IOException {
@@ -148,7 +158,7 @@ class RestoreTest {
 
         assertEquals("old", inPlace());
         assertEquals("c1", site.tag);
-        assertTrue(site.said.contains("Nothing was changed"), site.said);
+        assertTrue(site.said.contains("Data to restore"), site.said);
         assertTrue(site.said.contains("the revision of the data on i-0000000b"), site.said);
     }
 
@@ -172,8 +182,8 @@ class RestoreTest {
         assertTrue(String.valueOf(failed.getMessage()).contains("i-0000000b"), failed::toString);
         assertFalse(Files.exists(data.resolve("member")));
 
-        // Meanwhile, only a dry run is allowed for another snapshot.
-        restore("latest", true);
+        // Meanwhile another snapshot is refused, and its dry run says so.
+        assertThrows(CommandFailed.class, () -> restore("latest", true));
         assertThrows(CommandFailed.class, () -> restore("latest", false));
         site.othersConfirm = true;
         restore(snapshot.toString(), false);

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.Samples;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;

@@ -1,12 +1,12 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.Samples;
+import io.etcdaws.assembly.SystemMonotonicClock;
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
-import io.etcdaws.cli.Defaults;
-import io.etcdaws.cli.SystemMonotonicClock;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ElapsedTime;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.model.Observation;

@@ -14,7 +14,7 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.aws.AwsFailure;
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.MemberSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -271,11 +271,11 @@ class SnapshotsTest {
             save(snapshots, CONTENT, 100 * day);
         }
         SnapshotId expired = save(snapshots, CONTENT, 300).id();
-        assertEquals(List.of(expired), snapshots.unneeded(ID.at()));
+        assertEquals(List.of(expired), snapshots.unneeded(snapshots.catalog(), ID.at()));
 
         write(store, "group/" + expired + ".v2.json", "{}");
 
-        assertEquals(List.of(), snapshots.unneeded(ID.at()));
+        assertEquals(List.of(), snapshots.unneeded(snapshots.catalog(), ID.at()));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
@@ -81,6 +82,26 @@ public final class Defragmentation {
         return allHaveSpace
                 ? new EndAlarm()
                 : next(seen, (member, database) -> isDue(database, quota, full.isPresent()));
+    }
+
+    /**
+     * The same at a regular check. While etcd refuses writes, it may not know yet what is free. So one member tries, and its database then
+     * shows whether the others should follow.
+     */
+    public static MaintenanceStep nextAtCheck(Observation seen, OptionalLong quota) {
+        MaintenanceStep next = next(seen, quota);
+        return next instanceof Nothing && isFull(seen) ? next(seen, (member, database) -> true) : next;
+    }
+
+    /** The next step of the command {@code defrag}, which takes each voter once, and then ends the alarm if there is space. */
+    public static MaintenanceStep nextOnRequest(Observation seen, OptionalLong quota, Set<MemberId> done) {
+        MaintenanceStep next = next(seen, (member, database) -> !done.contains(member.id()));
+        return next instanceof Nothing && next(seen, quota) instanceof EndAlarm end ? end : next;
+    }
+
+    /** Whether etcd refuses writes because a database has reached its quota. */
+    static boolean isFull(Observation seen) {
+        return SeenCluster.in(seen).filter(cluster -> cluster.view().noSpace()).isPresent();
     }
 
     /** The next step, if these databases are to be defragmented. */

@@ -32,6 +32,11 @@ public sealed interface MaintenanceStep {
 
     /** There is something to do, but not now. */
     record Wait(String reason) implements MaintenanceStep {
+        /** For an operator whose command cannot go on. */
+        public String explanation() {
+            return "cannot take a member out of service now: " + reason;
+        }
+
         @Override
         public String toString() {
             return "wait, because " + reason;

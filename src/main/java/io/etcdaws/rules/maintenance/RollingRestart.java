@@ -7,14 +7,44 @@ import io.etcdaws.model.SeenCluster;
 import io.etcdaws.rules.maintenance.MaintenanceStep.RestartEtcd;
 import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
 import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
+import io.etcdaws.rules.maintenance.RestartStep.Phase;
 import java.util.Optional;
 
 /** Decides when etcd on this node is restarted: one node after another, so that the cluster keeps its quorum. */
 public final class RollingRestart {
     private RollingRestart() {}
 
+    /** The order of a restart. What was decided without the lock is decided again under it, and the leadership moves only once. */
+    public static RestartStep next(Phase phase, Observation seen) {
+        if (phase == Phase.RESTARTED) {
+            return isOver(seen) ? new RestartStep.Done() : untilHealthy();
+        }
+        MaintenanceStep step = next(seen);
+        if (phase == Phase.UNLOCKED) {
+            return step instanceof Wait wait
+                    ? new RestartStep.Pause(wait.explanation(), phase)
+                    : new RestartStep.Lock();
+        }
+        if (step instanceof RestartEtcd restart) {
+            return new RestartStep.Take(restart, Phase.RESTARTED);
+        }
+        return step instanceof TransferLeadership transfer && phase == Phase.LOCKED
+                ? new RestartStep.Take(transfer, Phase.LEADERSHIP_TRANSFERRED)
+                : new RestartStep.Pause("the cluster changed meanwhile", Phase.UNLOCKED);
+    }
+
+    /** The step if AWS does not answer. After the restart, the node keeps the lock and waits; before it, the command fails. */
+    public static Optional<RestartStep> withoutObservation(Phase phase) {
+        return phase == Phase.RESTARTED ? Optional.of(untilHealthy()) : Optional.empty();
+    }
+
+    private static RestartStep untilHealthy() {
+        return new RestartStep.Pause(
+                "etcd on this node is not healthy yet after its restart; see journalctl -u etcd", Phase.RESTARTED);
+    }
+
     /** Whether etcd on this node is healthy and up to date again. */
-    public static boolean isOver(Observation seen) {
+    static boolean isOver(Observation seen) {
         return SeenCluster.withQuorum(seen)
                 .filter(view -> own(view, seen).filter(view::hasCaughtUp).isPresent())
                 .isPresent();

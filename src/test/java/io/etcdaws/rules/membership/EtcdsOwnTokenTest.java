@@ -3,7 +3,7 @@ package io.etcdaws.rules.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.cli.Defaults;
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.Policy;

@@ -1,0 +1,119 @@
+package io.etcdaws.assembly;
+
+import io.etcdaws.config.Settings;
+import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.etcd.CredentialFiles;
+import io.etcdaws.etcd.Credentials;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.peersfile.PeersFile;
+import io.etcdaws.peersfile.StartLock;
+import io.etcdaws.reconcile.LocalFiles;
+import io.etcdaws.rules.doctor.Conditions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The files on this machine. */
+final class MachineFiles implements LocalFiles {
+    private static final Logger log = LoggerFactory.getLogger(MachineFiles.class);
+
+    /** Newer EC2 instances have their id here. */
+    private static final Path HARDWARE = Path.of("/sys/devices/virtual/dmi/id/board_asset_tag");
+
+    private final boolean onEc2;
+    private final PeersFile peersFile;
+    private final EtcdData data;
+    private final StartLock lock;
+    private final CredentialFiles credentials;
+    private final Consumer<Credentials> renewed;
+    private volatile Optional<String> warned = Optional.empty();
+
+    /** The consumer receives the credentials whenever they are read. */
+    MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
+        // With another metadata service, as in the sandbox, the hardware does not count.
+        this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
+        this.peersFile = peersFile;
+        this.data = settings.dataDirectory().data();
+        this.lock = new StartLock(settings.peersFile().path());
+        this.credentials = new CredentialFiles(settings.etcd());
+        this.renewed = renewed;
+    }
+
+    @Override
+    public Contents read() throws Unusable {
+        try {
+            Credentials current = credentials.load();
+            renewed.accept(current);
+            return found(current.expiries().stream()
+                    .min(Comparator.comparing(Credentials.Expiry::notAfter))
+                    .flatMap(first -> Conditions.ofCertificates(first.file(), first.notAfter(), Instant.now())));
+        } catch (CredentialsException e) {
+            throw new Unusable(e.getMessage() + ". Check etcd.tls, etcd.password-file and etcd.token-file", e);
+        }
+    }
+
+    @Override
+    public Contents inspect() {
+        return found(Optional.empty());
+    }
+
+    private Contents found(Optional<Condition> expiring) {
+        EtcdData.Inspection inspection = data.inspect();
+        if (!inspection.warning().equals(warned)) {
+            inspection.warning().ifPresent(log::warn);
+            warned = inspection.warning();
+        }
+        return new Contents(
+                inspection.directory(),
+                peersFile.content(),
+                machine(),
+                lock.startedShortlyBefore(Instant.now()),
+                expiring);
+    }
+
+    private Optional<InstanceId> machine() {
+        try {
+            return onEc2 ? InstanceId.fromName(Files.readString(HARDWARE).strip()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean tryLock() {
+        return lock.tryTake();
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void claim(InstanceId instance) {
+        data.claim(instance);
+    }
+
+    @Override
+    public void allowStart() {
+        lock.allowStart(Instant.now());
+    }
+
+    @Override
+    public boolean endEtcd() throws IOException {
+        return data.endEtcd();
+    }
+
+    @Override
+    public String setAside() throws IOException {
+        return data.setAside(Instant.now()).toString();
+    }
+}

@@ -1,0 +1,229 @@
+package io.etcdaws.assembly;
+
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.config.Settings;
+import io.etcdaws.logging.Logging;
+import io.etcdaws.model.Policy.Role;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.Reconciler;
+import io.etcdaws.reconcile.RunResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a reconciler running in periodic mode, and replaces it when the configuration changes. An invalid new
+ * configuration is not used.
+ */
+final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
+    private static final Logger log = LoggerFactory.getLogger(PeriodicMode.class);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    sealed interface Command {}
+
+    record Reload() implements Command {}
+
+    /** Stop as soon as no change is under way. */
+    record Stop() implements Command {}
+
+    private record Poll(Path file) implements Command {}
+
+    private record Seen(Optional<String> content) implements Command {}
+
+    private record Loaded(Settings settings) implements Command {}
+
+    private record Refused(String message) implements Command {}
+
+    private record RunEnded() implements Command {}
+
+    /**
+     * The collaborators.
+     *
+     * @param file the configuration file, if there is one
+     * @param load throws {@link ConfigurationException}
+     * @param run creates the reconciler
+     * @param problem receives the problem of an invalid configuration; empty when it is valid again
+     */
+    record Parts(
+            Optional<Path> file,
+            Supplier<Settings> load,
+            BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> run,
+            Consumer<Optional<String>> problem,
+            Executor blocking) {}
+
+    private final Parts parts;
+    private final CompletableFuture<RunResult> result;
+    private Settings settings;
+    private Optional<String> inForce;
+    private Optional<String> seen;
+    private boolean stopping;
+    private CompletionStage<?> loading = CompletableFuture.completedFuture(null);
+    private CompletableFuture<RunResult> outcome = new CompletableFuture<>();
+    private ActorRef<Reconciler.Command> run;
+
+    private PeriodicMode(
+            ActorContext<Command> context, Parts parts, Settings settings, CompletableFuture<RunResult> result) {
+        super(context);
+        this.parts = parts;
+        this.settings = settings;
+        this.result = result;
+        this.run = startReconciler();
+        this.inForce = parts.file().flatMap(PeriodicMode::read);
+        this.seen = inForce;
+    }
+
+    /** The result is completed when periodic mode has ended. */
+    static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
+        return Behaviors.withTimers(timers -> {
+            parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Poll(file), POLL_INTERVAL));
+            return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
+        });
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Poll.class, this::onPoll)
+                .onMessage(Seen.class, this::onSeen)
+                .onMessage(Reload.class, this::onReload)
+                .onMessage(Loaded.class, this::onLoaded)
+                .onMessage(Refused.class, refused -> refuse(refused.message()))
+                .onMessage(Stop.class, this::onStop)
+                .onMessage(RunEnded.class, this::onRunEnded)
+                .build();
+    }
+
+    private ActorRef<Reconciler.Command> startReconciler() {
+        outcome = new CompletableFuture<>();
+        var started = getContext().spawnAnonymous(parts.run().apply(settings, outcome));
+        getContext().watchWith(started, new RunEnded());
+        return started;
+    }
+
+    private Behavior<Command> onPoll(Poll poll) {
+        var reading = CompletableFuture.supplyAsync(() -> read(poll.file()), parts.blocking());
+        getContext().pipeToSelf(reading, (content, failure) -> new Seen(failure == null ? content : Optional.empty()));
+        return this;
+    }
+
+    /** Empty if the file is not readable; loading it gives the reason. */
+    private static Optional<String> read(Path file) {
+        try {
+            return Optional.of(Files.readString(file));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Waits until the file no longer changes, because it may be half written. */
+    private Behavior<Command> onSeen(Seen poll) {
+        boolean unchanged = poll.content().equals(seen);
+        seen = poll.content();
+        if (unchanged && !seen.equals(inForce)) {
+            inForce = seen;
+            return onReload(new Reload());
+        }
+        return this;
+    }
+
+    /** One after the other, so that the last one wins. */
+    private Behavior<Command> onReload(Reload reload) {
+        loading = loading.thenApplyAsync(previous -> load(), parts.blocking())
+                .exceptionally(failure -> new Refused(String.valueOf(failure)))
+                .thenAccept(getContext().getSelf()::tell);
+        return this;
+    }
+
+    private Command load() {
+        try {
+            return new Loaded(parts.load().get());
+        } catch (ConfigurationException e) {
+            return new Refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Behavior<Command> refuse(String why) {
+        log.error("the new configuration is invalid, so the old one is still used: {}", why);
+        parts.problem().accept(Optional.of(why));
+        return this;
+    }
+
+    /** Empty if the new settings need no restart. */
+    private Optional<String> needsRestart(Settings loaded) {
+        if (loaded.policy().role() != settings.policy().role()) {
+            return Optional.of("a change of proxy.group requires a restart");
+        }
+        if (loaded.policy().role() == Role.PROXY
+                && !loaded.peersFile().path().equals(settings.peersFile().path())) {
+            return Optional.of("a change of peers-file.path requires a restart on a proxy");
+        }
+        return loaded.managementAddress().equals(settings.managementAddress())
+                ? Optional.empty()
+                : Optional.of("a change of management.address requires a restart");
+    }
+
+    private Behavior<Command> onLoaded(Loaded loaded) {
+        needsRestart(loaded.settings()).ifPresentOrElse(this::refuse, () -> putIntoForce(loaded.settings()));
+        return this;
+    }
+
+    private void putIntoForce(Settings loaded) {
+        parts.problem().accept(Optional.empty());
+        if (loaded.equals(settings)) {
+            log.info("reloaded the configuration: no changes");
+            return;
+        }
+        log.info("reloaded the configuration; it is used from the next round");
+        loaded.warnings().forEach(warning -> log.warn("{}", warning));
+        if (!loaded.libraries().equals(settings.libraries())) {
+            log.warn("changes outside the section etcd-aws require a restart");
+        }
+        settings = loaded;
+        Logging.apply(settings.log());
+        run.tell(new Reconciler.Finish());
+    }
+
+    private Behavior<Command> onStop(Stop stop) {
+        stopping = true;
+        run.tell(new Reconciler.Finish());
+        return this;
+    }
+
+    private Behavior<Command> onRunEnded(RunEnded ended) {
+        outcome.completeExceptionally(new IllegalStateException("the reconciler stopped unexpectedly"));
+        boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
+        if (!stopping && asTold) {
+            run = startReconciler();
+            return this;
+        }
+        endAs(outcome);
+        return Behaviors.stopped();
+    }
+
+    private void endAs(CompletionStage<RunResult> ended) {
+        ended.whenComplete((how, failure) -> {
+            if (failure == null) {
+                result.complete(how);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+}

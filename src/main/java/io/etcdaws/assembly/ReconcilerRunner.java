@@ -1,0 +1,114 @@
+package io.etcdaws.assembly;
+
+import io.etcdaws.config.Overrides;
+import io.etcdaws.config.Settings;
+import io.etcdaws.model.Describe;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.Reconciler;
+import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.reconcile.RunResult;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sun.misc.Signal;
+
+/** Runs a reconciler or {@link PeriodicMode} in its own actor system. */
+public final class ReconcilerRunner {
+    private static final Logger log = LoggerFactory.getLogger(ReconcilerRunner.class);
+
+    private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
+
+    /** For a membership change when a signal arrives. The process exits within 5 s. */
+    private static final Duration TIME_TO_FINISH = Duration.ofSeconds(3);
+
+    private static final Duration TIME_TO_STOP_BY_SIGNAL = Duration.ofMillis(1500);
+
+    private ReconcilerRunner() {}
+
+    /** Runs one-shot mode, or makes a plan. Stops everything that it started before it returns. */
+    public static RunResult runOnce(Settings settings) throws Exception {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        Assembly assembly = Assembly.of(settings, RoundListener.NONE);
+        return run(settings.start(assembly.reconciler(result)), new Reconciler.Finish(), false, result);
+    }
+
+    /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */
+    public static RunResult runPeriodically(Settings settings, Overrides overrides, Map<String, String> environment)
+            throws Exception {
+        CompletableFuture<RunResult> result = new CompletableFuture<>();
+        ActorSystem<PeriodicMode.Command> system =
+                settings.start(PeriodicAssembly.behavior(overrides, environment, settings, result));
+        Signal.handle(new Signal("HUP"), signal -> system.tell(new PeriodicMode.Reload()));
+        return run(system, new PeriodicMode.Stop(), true, result);
+    }
+
+    /** Waits for the end of the run. With {@code untilSignal}, a signal is the normal end. */
+    private static <C> RunResult run(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
+        system.getWhenTerminated()
+                .whenComplete((done, failure) -> result.completeExceptionally(
+                        new IllegalStateException("the actor system stopped unexpectedly")));
+        Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result), "end-by-signal");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            Settings.throwIfPekkoIsMisconfigured(e);
+            throw e;
+        } finally {
+            removeHook(hook);
+            system.terminate();
+            boolean stopped = completesWithin(TIME_TO_STOP, system.getWhenTerminated());
+            log.debug("the actor system has stopped: {}", stopped);
+            if (!stopped) {
+                log.warn("stopping with open connections after {}", Describe.duration(TIME_TO_STOP));
+            }
+        }
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The hook is already running.
+        }
+    }
+
+    private static <C> void endBySignal(
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) {
+        log.info("stopping after a signal");
+        system.tell(stop);
+        if (!completesWithin(TIME_TO_FINISH, result)) {
+            log.warn(
+                    "stopping before the current change has finished, after {}; the next run checks its result",
+                    Describe.duration(TIME_TO_FINISH));
+        }
+        system.terminate();
+        completesWithin(TIME_TO_STOP_BY_SIGNAL, system.getWhenTerminated());
+        if (untilSignal) {
+            // Java would exit with 143, which service managers treat as a failure.
+            Runtime.getRuntime().halt(ExitCode.DONE.code());
+        }
+    }
+
+    private static boolean completesWithin(Duration time, CompletionStage<?> stage) {
+        try {
+            stage.toCompletableFuture().get(time.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.etcdaws.cli;
+
+import io.etcdaws.assembly.Assembly;
+import io.etcdaws.assembly.SnapshotStores;
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.aws.AwsGroupActions;
+import io.etcdaws.aws.AwsGroupSource;
+import io.etcdaws.aws.BlockingCall;
+import io.etcdaws.aws.CallListener;
+import io.etcdaws.config.Settings;
+import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.etcd.CredentialFiles;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.Defragmenter;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.EtcdSettings;
+import io.etcdaws.etcd.HttpEtcdClient;
+import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.reconcile.Reconciler;
+import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.reconcile.RunResult;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/** A command's access to the group, its etcd and its snapshots. All methods block. */
+public final class ClusterAccess implements AutoCloseable {
+    private final Settings settings;
+    private final ActorSystem<?> system;
+    private final Map<URI, SnapshotStore> stores = new HashMap<>();
+    private int observations;
+
+    ClusterAccess(Settings settings, ActorSystem<?> system) {
+        if (settings.reconcile().mode() != Mode.PLAN) {
+            throw new IllegalArgumentException("the reconciler of a command must only observe");
+        }
+        this.settings = settings;
+        this.system = system;
+    }
+
+    /** Observes for one round. Changes nothing. */
+    public Observation observe() throws CommandFailed {
+        CompletableFuture<Observation> seen = new CompletableFuture<>();
+        CompletableFuture<RunResult> outcome = new CompletableFuture<>();
+        CompletionStage<RunResult> ended = outcome;
+        ended.whenComplete((end, failure) -> {
+            if (failure != null) {
+                seen.completeExceptionally(failure);
+            } else if (end.observation().isPresent()) {
+                seen.complete(end.observation().get());
+            } else {
+                seen.completeExceptionally(new CommandFailed(end.exitCode(), end.message()));
+            }
+        });
+        // A plan that waits for time to pass would go on after its first round.
+        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
+        observations++;
+        ActorRef<Reconciler.Command> reconciler =
+                system.systemActorOf(assembly.reconciler(outcome), "observation-" + observations, Props.empty());
+        try {
+            return seen.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof CommandFailed failed) {
+                throw failed;
+            }
+            throw e;
+        } finally {
+            reconciler.tell(new Reconciler.Finish());
+        }
+    }
+
+    /** Begins to read a snapshot from the member at an address. */
+    public MemberSnapshot snapshot(Address address) throws CredentialsException {
+        return EtcdException.await(client().snapshot(endpoint(address)));
+    }
+
+    /** The configured location of snapshots. */
+    public URI snapshotLocation() throws CommandFailed {
+        String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
+        return settings.snapshots()
+                .location()
+                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
+    }
+
+    /** The group's snapshots at a location. */
+    public Snapshots snapshots(URI location, Observation seen) {
+        SnapshotStore store = stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, seen, system));
+        return Snapshots.of(store, seen.group().name());
+    }
+
+    public HttpEtcdClient client() throws CredentialsException {
+        EtcdSettings etcd = settings.etcd();
+        return new HttpEtcdClient(system, etcd, new CredentialFiles(etcd).load());
+    }
+
+    public Defragmenter defragmenter() throws CredentialsException {
+        return new Defragmenter(client(), this::endpoint);
+    }
+
+    public Endpoint endpoint(Address address) {
+        return settings.etcd().endpoint(address);
+    }
+
+    public <T> T callAws(Function<AwsGroupActions, CompletionStage<T>> action) throws CommandFailed {
+        AwsGroupSource group = AwsGroupSource.create(system, settings.aws(), CallListener.NONE);
+        try {
+            return BlockingCall.await(settings.aws(), () -> action.apply(group.actions()));
+        } catch (AwsFailure e) {
+            throw new CommandFailed(ExitCode.AWS, e.getMessage());
+        } finally {
+            group.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        stores.values().forEach(SnapshotStore::close);
+    }
+}

@@ -1,0 +1,89 @@
+package io.etcdaws.cli;
+
+import io.etcdaws.assembly.Version;
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.snapshot.Drill;
+import java.io.IOException;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a command line. Prints the result or the failure, and chooses the exit code. */
+public record CommandRunner(CommandTree commands, Map<String, String> environment, Terminal terminal) {
+    public ExitCode run(String... arguments) {
+        CommandLineParser parser = new CommandLineParser(commands, arguments);
+        OutputFormat format = OutputFormat.TEXT;
+        try {
+            Invocation invocation = parser.parse();
+            format = invocation.output();
+            Report report = run(invocation);
+            ExitCode code = print(report, format);
+            report.problem().ifPresent(why -> log().error("{} (exit code {})", why, code.code()));
+            return code;
+        } catch (Misuse e) {
+            return refuse(e.getMessage() + " (see " + parser.command().usage().fullName() + " --help)", format);
+        } catch (ConfigurationException e) {
+            return refuse("configuration error: " + e.getMessage(), format);
+        } catch (Exception | Error e) {
+            log().error("this is a bug, please report it", e);
+            return print(Report.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);
+        }
+    }
+
+    private Report run(Invocation invocation) throws Exception {
+        Command command = invocation.command();
+        if (invocation.has(Options.HELP)) {
+            String help = Help.of(command, commands);
+            return Report.of(help, Map.of("help", help));
+        }
+        if (invocation.has(Options.VERSION)) {
+            return Report.of("etcd-aws " + Version.read(), Map.of("version", Version.read()));
+        }
+        for (String option : invocation.ignored()) {
+            terminal.errors()
+                    .println("etcd-aws: " + option + " has no effect on "
+                            + command.usage().fullName());
+        }
+        try (Session session = new Session(invocation, commands, environment, terminal)) {
+            return command.run(session);
+        } catch (CommandFailed e) {
+            return failed(e.exitCode(), e);
+        } catch (CredentialsException e) {
+            return failed(ExitCode.CONFIGURATION, e);
+        } catch (Drill.Skipped e) {
+            return failed(ExitCode.REFUSED, e);
+        } catch (EtcdException e) {
+            return failed(ExitCode.ETCD_REFUSED, e);
+        } catch (AwsFailure e) {
+            return failed(ExitCode.AWS, e);
+        } catch (IOException e) {
+            return Report.NOTHING.failing(e);
+        }
+    }
+
+    private static Report failed(ExitCode code, Exception failure) {
+        return Report.NOTHING.failing(code, String.valueOf(failure.getMessage()));
+    }
+
+    /** Without the log, which may not be configured yet. */
+    private ExitCode refuse(String why, OutputFormat format) {
+        terminal.errors().println("etcd-aws: " + why);
+        return print(Report.NOTHING.failing(ExitCode.CONFIGURATION, why), format);
+    }
+
+    private ExitCode print(Report report, OutputFormat format) {
+        terminal.results().print(report.as(format));
+        terminal.results().flush();
+        return report.exitCode();
+    }
+
+    /** Created on demand, because most usage errors need no log. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(CommandRunner.class);
+    }
+}

@@ -1,0 +1,40 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Command;
+import io.etcdaws.cli.CommandGroup;
+import io.etcdaws.cli.CommandTree;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Usage;
+import java.util.List;
+
+/** All commands, in the order of the help. */
+public final class Commands {
+    public static final CommandTree ALL = new CommandTree(new RunCommand(), Commands::named);
+
+    private Commands() {}
+
+    private static List<Command> named() {
+        return List.of(
+                new SetupCommand(),
+                new PlanCommand(),
+                new DoctorCommand(),
+                new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
+                        .ignoring(
+                                Options.ONCE,
+                                Options.FORCE_NEW_CLUSTER,
+                                Options.DRY_RUN,
+                                Options.CONFIG,
+                                Options.OUTPUT,
+                                Options.TIMEOUT)),
+                new SaveCommand(),
+                new ListCommand(),
+                new VerifyCommand(),
+                new PruneCommand(),
+                new RestoreCommand(),
+                new DefragCommand(),
+                new RestartEtcdCommand(),
+                new SandboxCommand(),
+                new ManualCommand(),
+                new CompletionCommand());
+    }
+}

@@ -1,0 +1,80 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.Defragmenter;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Defragments the databases of all voters, each once. */
+final class DefragCommand implements Change<MaintenancePlan> {
+    /** A member that was busy is up to date again within seconds. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "defrag",
+                        "Defragment the members' databases, one member at a time. Periodic mode does this by itself.")
+                .withOptions(
+                        Options.CONFIG,
+                        Options.TIMEOUT.describedAs("How long to wait until all members are healthy. Default: 15s."))
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("defrag", "Free the space of deleted keys, and end the alarm NOSPACE.");
+    }
+
+    @Override
+    public MaintenancePlan plan(Session session) throws CommandFailed, CredentialsException {
+        Observation seen = session.cluster().observe();
+        OptionalLong quota =
+                EtcdException.await(session.cluster().defragmenter().quota(seen));
+        return new MaintenancePlan(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen);
+    }
+
+    @Override
+    public Report describe(MaintenancePlan plan) {
+        return plan.report();
+    }
+
+    @Override
+    public Report apply(MaintenancePlan plan, Session session)
+            throws CommandFailed, CredentialsException, InterruptedException {
+        Defragmenter defragmenter = session.cluster().defragmenter();
+        Patience patience =
+                new Patience(session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT));
+        Set<MemberId> done = new HashSet<>();
+        List<String> steps = new ArrayList<>();
+        for (Observation seen = plan.seen(); ; seen = session.cluster().observe()) {
+            OptionalLong quota = EtcdException.await(defragmenter.quota(seen));
+            MaintenanceStep step = defragmenter.takeNext(
+                    seen, now -> Defragmentation.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
+            if (step instanceof MaintenanceStep.Nothing) {
+                return Report.of("done", Map.of("steps", steps));
+            }
+            if (step instanceof MaintenanceStep.Defragment defragment) {
+                done.add(defragment.member().id());
+            }
+            if (step instanceof MaintenanceStep.Wait wait) {
+                patience.pause(wait.explanation());
+            } else {
+                steps.add(step.toString());
+                patience.renew();
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.ClusterAccess;
+import io.etcdaws.cli.Session;
+import io.etcdaws.config.Settings;
+import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MembershipLock;
+import io.etcdaws.model.Node;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.maintenance.RestartStep;
+import io.etcdaws.rules.maintenance.RestartStep.Phase;
+import io.etcdaws.rules.maintenance.RollingRestart;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes the steps of a {@link RollingRestart}. */
+final class EtcdRestart implements AutoCloseable {
+    private final Session session;
+    private final Patience patience;
+    private final List<String> taken = new ArrayList<>();
+    private Optional<MembershipLock> lock = Optional.empty();
+
+    EtcdRestart(Session session, Patience patience) {
+        this.session = session;
+        this.patience = patience;
+    }
+
+    /** Returns the steps that changed something. */
+    List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException, InterruptedException {
+        Observation seen = first;
+        RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen);
+        while (!(step instanceof RestartStep.Done)) {
+            Phase phase = take(step, seen);
+            try {
+                seen = session.cluster().observe();
+                step = RollingRestart.next(phase, seen);
+            } catch (CommandFailed e) {
+                step = RollingRestart.withoutObservation(phase).orElseThrow(() -> e);
+            }
+        }
+        return taken;
+    }
+
+    private Phase take(RestartStep step, Observation seen)
+            throws CommandFailed, CredentialsException, IOException, InterruptedException {
+        if (step instanceof RestartStep.Pause pause) {
+            return pause(pause.reason(), pause.then());
+        }
+        try {
+            return step instanceof RestartStep.Take take ? act(take, seen) : lock(seen.self());
+        } catch (EtcdException e) {
+            return pause(String.valueOf(e.getMessage()), Phase.UNLOCKED);
+        }
+    }
+
+    private Phase lock(Node self) throws CommandFailed, CredentialsException, InterruptedException {
+        ClusterAccess cluster = session.cluster();
+        lock = Optional.of(MembershipLock.tryOnce(
+                cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
+        Optional<String> other = lock.get().otherHolder();
+        return other.isPresent() ? pause("the members are locked by " + other.get(), Phase.UNLOCKED) : Phase.LOCKED;
+    }
+
+    private Phase act(RestartStep.Take step, Observation seen)
+            throws CommandFailed, CredentialsException, IOException, InterruptedException {
+        session.say(step.action().toString()); // This may block, for example if somebody has stopped the terminal.
+        if (lock.orElseThrow().mayExpireSoon()) {
+            return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);
+        }
+        if (step.action() instanceof MaintenanceStep.RestartEtcd) {
+            endEtcd();
+            session.say("waiting until etcd is healthy again");
+        } else {
+            session.cluster().defragmenter().take(step.action(), seen);
+        }
+        taken.add(step.action().toString());
+        return step.then();
+    }
+
+    private Phase pause(String reason, Phase then) throws CommandFailed, InterruptedException {
+        if (then == Phase.UNLOCKED) {
+            close();
+        }
+        patience.pause(reason);
+        return then;
+    }
+
+    /** Its service manager starts it again. */
+    private void endEtcd() throws CommandFailed, IOException {
+        Settings.DataDirectoryPart directory = session.settings().dataDirectory();
+        EtcdData data = directory.data();
+        if (!data.isInUse() || !data.endEtcd()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "cannot stop the etcd that uses " + directory.path()
+                            + ": run this as root or as the user of etcd, in the same PID namespace as etcd");
+        }
+    }
+
+    /** Releases the lock. */
+    @Override
+    public void close() {
+        lock.ifPresent(MembershipLock::close);
+        lock = Optional.empty();
+    }
+}

@@ -1,0 +1,55 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.maintenance.RollingRestart;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+
+/** Restarts etcd on this node when the cluster can do without it. */
+final class RestartEtcdCommand implements Change<MaintenancePlan> {
+    /** All other nodes may be restarted first, and a large database takes its time to open. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "restart-etcd",
+                        "Restart etcd on this node, for example to use a new version, when all members are"
+                                + " healthy. You can run it on all nodes at the same time.")
+                .withOptions(
+                        Options.CONFIG,
+                        Options.TIMEOUT.describedAs(
+                                "How long to wait for the turn of this node, and for its etcd. Default: 10m."))
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("restart-etcd", "Restart etcd, and wait until it is healthy again.");
+    }
+
+    @Override
+    public MaintenancePlan plan(Session session) throws CommandFailed {
+        Observation seen = session.cluster().observe();
+        return new MaintenancePlan(RollingRestart.next(seen), seen);
+    }
+
+    @Override
+    public Report describe(MaintenancePlan plan) {
+        return plan.report();
+    }
+
+    @Override
+    public Report apply(MaintenancePlan plan, Session session)
+            throws CommandFailed, CredentialsException, IOException, InterruptedException {
+        Patience patience =
+                new Patience(session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT));
+        try (EtcdRestart restart = new EtcdRestart(session, patience)) {
+            return Report.of("done", Map.of("steps", restart.run(plan.seen())));
+        }
+    }
+}

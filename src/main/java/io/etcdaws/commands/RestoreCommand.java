@@ -1,0 +1,121 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.Invocation;
+import io.etcdaws.cli.Misuse;
+import io.etcdaws.cli.Option;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.config.Settings;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Policy;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.EtcdTool;
+import io.etcdaws.restore.Restore;
+import io.etcdaws.restore.RestorePlan;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+
+/** Restores a snapshot on this node. {@link Restore} has the steps. */
+final class RestoreCommand implements Change<RestorePlan> {
+    private static final Option<Instant> AT = Option.of(
+            "--at",
+            "TIME",
+            RestoreCommand::time,
+            "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z.");
+
+    private static final Option<Boolean> REPLACE =
+            Option.flag("--replace", "Replace a cluster that serves. Everything written after the snapshot is lost.");
+
+    private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "snapshot restore",
+                        "Restore a snapshot on this node as a new cluster. The other nodes then join by"
+                                + " themselves. Data that is replaced is set aside, never deleted.")
+                .withArgument(
+                        "latest|ID|FILE|-",
+                        "The latest snapshot, or this node's own data if that is newer; a snapshot's id,"
+                                + " as listed; a file; or - for standard input.")
+                .withOptions(
+                        AT,
+                        REPLACE,
+                        YES,
+                        Options.CONFIG,
+                        Options.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample(
+                        "snapshot restore latest --dry-run",
+                        "Show which data would be restored, and what would be lost.")
+                .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.");
+    }
+
+    private static Instant time(String text) {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a time such as 2026-12-17T12:00:00Z", e);
+        }
+    }
+
+    @Override
+    public RestorePlan plan(Session session) throws CommandFailed, IOException, Misuse {
+        Restore restore = restore(session);
+        session.atEnd(restore::deleteFetched);
+        return restore.plan();
+    }
+
+    @Override
+    public Report describe(RestorePlan plan) {
+        return Report.of(plan.lines(), Map.of("plan", plan.lines()));
+    }
+
+    @Override
+    public Report apply(RestorePlan plan, Session session) throws CommandFailed, IOException, Misuse {
+        ClusterId restored = restore(session).apply(plan);
+        return Report.of("", Map.of("plan", plan.lines(), "cluster", restored.toString()));
+    }
+
+    private static Restore restore(Session session) throws CommandFailed, Misuse {
+        Invocation invocation = session.invocation();
+        String source = invocation
+                .argument()
+                .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
+        if (invocation.has(AT) && !source.equals("latest")) {
+            throw new Misuse("--at only works with latest, because '" + source + "' already names the data");
+        }
+        Settings settings = session.settings();
+        Restore.Request request = new Restore.Request(
+                source,
+                invocation.value(AT),
+                invocation.has(REPLACE),
+                settings.reconcile().timeout());
+        Restore.Target target = target(settings);
+        return new Restore(new RestoreSite(session, invocation.has(YES)), EtcdTool.find(), target, request);
+    }
+
+    private static Restore.Target target(Settings settings) throws CommandFailed {
+        if (settings.policy().role() == Policy.Role.PROXY) {
+            throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
+        }
+        if (settings.dataDirectory().log().isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "etcd.wal-dir is set: a restore works only if etcd keeps its write-ahead log in its data directory");
+        }
+        if (!settings.dataDirectory().configured()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
+        }
+        return new Restore.Target(
+                settings.dataDirectory().path(), settings.peersFile().path(), settings.policy());
+    }
+}

@@ -1,0 +1,136 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
+import io.etcdaws.cli.Misuse;
+import io.etcdaws.cli.Option;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.doctor.Upgrade;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Saves a snapshot of this node's etcd. */
+final class SaveCommand implements Change<SaveCommand.Plan> {
+    private static final Option<Boolean> IF_UPGRADING = Option.flag(
+            "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
+
+    /** Something with a scheme, such as {@code https://}, is never meant as a file. */
+    private static final Pattern URL = Pattern.compile("(?s)[A-Za-z][A-Za-z0-9+.-]*:/.*");
+
+    sealed interface Plan {}
+
+    private record Skip() implements Plan {}
+
+    private record ToFile(Path file, Observation seen) implements Plan {}
+
+    private record ToStore(URI location, Observation seen) implements Plan {}
+
+    private record SavedFile(boolean saved, String file, long revision) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of("snapshot save", "Save a snapshot of this node's etcd now.")
+                .withArgument(
+                        "FILE|URL",
+                        "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
+                .withOptions(IF_UPGRADING, Options.CONFIG, Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot save", "Save to the configured location.")
+                .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException, Misuse {
+        Optional<String> target = session.invocation().argument();
+        Optional<URI> location = target.flatMap(SnapshotLocations::parse);
+        Optional<String> file = target.filter(text -> location.isEmpty());
+        if (file.filter(text ->
+                        text.isBlank() || text.equals("-") || URL.matcher(text).matches())
+                .isPresent()) {
+            throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
+        }
+        ClusterAccess cluster = session.cluster();
+        if (session.invocation().has(IF_UPGRADING) && !Upgrade.mayBeUnderWay(cluster.observe())) {
+            return new Skip();
+        }
+        if (file.isPresent()) {
+            return new ToFile(newFile(Path.of(file.get())), cluster.observe());
+        }
+        return new ToStore(location.isPresent() ? location.get() : cluster.snapshotLocation(), cluster.observe());
+    }
+
+    private static Path newFile(Path file) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(file + " exists; name a new file");
+        }
+        return file;
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        if (plan instanceof ToFile to) {
+            return wouldSave(to.file().toAbsolutePath().toString(), to.seen());
+        }
+        return plan instanceof ToStore to
+                ? wouldSave(to.location().toString(), to.seen())
+                : Report.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
+    }
+
+    private static Report wouldSave(String target, Observation seen) {
+        String member = seen.self().id().toString();
+        return Report.of(
+                "would save a snapshot of the etcd on " + member + " to " + target,
+                Map.of("from", member, "to", target));
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
+        if (plan instanceof ToFile to) {
+            return save(to, session.cluster());
+        }
+        return plan instanceof ToStore to ? save(to, session.cluster()) : describe(plan);
+    }
+
+    private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
+        Path file = plan.file();
+        try (MemberSnapshot member = cluster.snapshot(plan.seen().self().address())) {
+            Snapshots.saveFile(member, file);
+            return Report.of(
+                    "saved " + file + ": revision " + member.revision(),
+                    new SavedFile(true, file.toAbsolutePath().toString(), member.revision()));
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "cannot write " + file.toAbsolutePath() + ": the user " + System.getProperty("user.name")
+                            + " has no permission. Choose another directory, such as /var/tmp",
+                    e);
+        }
+    }
+
+    private static Report save(ToStore plan, ClusterAccess cluster) throws IOException, CredentialsException {
+        Snapshots snapshots = cluster.snapshots(plan.location(), plan.seen());
+        Instant now = snapshots.now();
+        return snapshots
+                .saveFrom(() -> cluster.snapshot(plan.seen().self().address()), now, now)
+                .map(it -> Report.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
+                .orElseGet(() -> Report.of("another node has saved a snapshot in this second", Map.of("saved", false)));
+    }
+}

@@ -1,0 +1,73 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.LocalDrill;
+import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs a drill. It changes the store, where it notes the result. */
+final class VerifyCommand implements Change<VerifyCommand.Plan> {
+    record Plan(Snapshot snapshot, URI location, Observation seen) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of(
+                        "snapshot verify",
+                        "Prove that a snapshot can be restored: start etcd with it on this machine, isolated from the"
+                                + " cluster, and compare its keys with the cluster's.")
+                .withArgument("ID", "A snapshot's id, as listed. Default: the newest.")
+                .withOptions(Options.CONFIG, Options.TIMEOUT)
+                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
+                .withExample("snapshot verify", "Test the newest snapshot.");
+    }
+
+    @Override
+    public Plan plan(Session session) throws CommandFailed, IOException {
+        URI location = session.cluster().snapshotLocation();
+        Observation seen = session.cluster().observe();
+        Snapshots snapshots = session.cluster().snapshots(location, seen);
+        return new Plan(find(snapshots, session.invocation().argument()), location, seen);
+    }
+
+    /** The snapshot of that name, or the newest. */
+    private static Snapshot find(Snapshots snapshots, Optional<String> name) throws IOException, CommandFailed {
+        Optional<SnapshotId> id = name.isPresent()
+                ? SnapshotId.parse(name.get())
+                : snapshots.list().stream().findFirst();
+        Optional<Snapshot> found = id.isPresent() ? snapshots.find(id.get()) : Optional.empty();
+        return found.orElseThrow(() -> new CommandFailed(
+                ExitCode.CONFIGURATION,
+                name.map(text -> "there is no snapshot " + text + "; see etcd-aws snapshot list")
+                        .orElse("there is no snapshot yet; save one with etcd-aws snapshot save")));
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return Report.of(
+                "would verify " + plan.snapshot().summary(),
+                Map.of("snapshot", plan.snapshot().toJsonTree()));
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws IOException, CredentialsException, Drill.Skipped {
+        ClusterAccess cluster = session.cluster();
+        Drill drill = new LocalDrill(cluster.client(), cluster::endpoint);
+        String finding = cluster.snapshots(plan.location(), plan.seen()).drill(plan.snapshot(), drill, plan.seen());
+        return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+    }
+}

@@ -1,0 +1,105 @@
+package io.etcdaws.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.etcdaws.aws.AwsSettings;
+import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.etcd.EtcdSettings;
+import io.etcdaws.model.Policy;
+import io.etcdaws.peersfile.ChangeCommand;
+import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.reconcile.ReconcileSettings;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * All settings, checked. {@code application.conf} explains them.
+ *
+ * @param watchInterval the pause between two reads of the notices in the instance metadata
+ * @param libraries the settings of Pekko
+ * @param warnings allowed but questionable settings
+ */
+public record Settings(
+        Policy policy,
+        PeersFileSettings peersFile,
+        Optional<ChangeCommand> changeCommand,
+        DataDirectoryPart dataDirectory,
+        EtcdSettings etcd,
+        AwsSettings aws,
+        Duration watchInterval,
+        ReconcileSettings reconcile,
+        SnapshotPart snapshots,
+        Optional<InetSocketAddress> managementAddress,
+        LogPart log,
+        Config libraries,
+        List<String> warnings) {
+
+    /** etcd's data directory, and who has named it. */
+    public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {
+        public boolean configured() {
+            return origin != EtcdData.Origin.DEFAULT;
+        }
+
+        public EtcdData data() {
+            return new EtcdData(path, origin, log);
+        }
+    }
+
+    /**
+     * Where snapshots are kept.
+     *
+     * @param location {@code s3://bucket/prefix} or {@code file:///directory}; empty if none are saved
+     * @param endpoint of an S3-compatible store; empty for AWS
+     */
+    public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
+
+    public record LogPart(Level level, LogFormat format) {}
+
+    public enum LogFormat {
+        TEXT,
+        JSON
+    }
+
+    public Settings {
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Starts an actor system with the settings of the libraries. */
+    public <T> ActorSystem<T> start(Behavior<T> guardian) {
+        try {
+            return ActorSystem.create(guardian, "etcd-aws", libraries);
+        } catch (Exception e) {
+            throwIfPekkoIsMisconfigured(e);
+            throw e;
+        }
+    }
+
+    /** Explains a failure if the section {@code pekko} caused it. Pekko reads much of it late. */
+    public static void throwIfPekkoIsMisconfigured(Throwable failure) {
+        for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConfigException
+                    || cause instanceof org.apache.pekko.ConfigurationException
+                    || cause instanceof NumberFormatException
+                    || cause instanceof ClassNotFoundException) {
+                String reason =
+                        cause instanceof ClassNotFoundException ? cause.toString() : String.valueOf(cause.getMessage());
+                throw new ConfigurationException("the section pekko in the file of --config is invalid: " + reason);
+            }
+        }
+    }
+
+    /** Any invalid setting causes a {@link ConfigurationException}. */
+    public static Settings load(Overrides overrides, Map<String, String> environment) {
+        NetworkSettings network = new NetworkSettings(environment, System.getProperties());
+        return new SettingsLoader(new SettingsSources().read(overrides, environment), network).load(overrides);
+    }
+}

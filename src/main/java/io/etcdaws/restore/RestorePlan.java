@@ -1,0 +1,26 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Node;
+import java.util.List;
+
+/** What a restore will do. */
+public sealed interface RestorePlan {
+    /** For the operator: the data, and what is lost with it. */
+    List<String> lines();
+
+    /** Restores this data. */
+    record Begin(Source source, String group, List<String> lines) implements RestorePlan {}
+
+    /**
+     * Finishes a restore that was interrupted.
+     *
+     * @param placed whether its data is in place, and not only prepared
+     */
+    record Finish(ClusterId cluster, boolean placed, Node self) implements RestorePlan {
+        @Override
+        public List<String> lines() {
+            return List.of("Finishing the interrupted restore");
+        }
+    }
+}

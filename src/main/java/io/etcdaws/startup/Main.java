@@ -1,0 +1,26 @@
+package io.etcdaws.startup;
+
+import io.etcdaws.cli.CommandRunner;
+import io.etcdaws.cli.ProcessExit;
+import io.etcdaws.cli.Terminal;
+import io.etcdaws.commands.Commands;
+import io.etcdaws.reconcile.ExitCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Starts etcd-aws. */
+public final class Main {
+    private static final Duration TIME_FOR_HOOKS = Duration.ofSeconds(3);
+
+    private Main() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        Relaunch.run(List.of(arguments)).ifPresent(System::exit);
+        ProcessExit.exit(run(System.getenv(), arguments), TIME_FOR_HOOKS);
+    }
+
+    static ExitCode run(Map<String, String> environment, String... arguments) {
+        return new CommandRunner(Commands.ALL, environment, Terminal.ofProcess()).run(arguments);
+    }
+}

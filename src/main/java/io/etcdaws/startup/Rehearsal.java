@@ -1,0 +1,127 @@
+package io.etcdaws.startup;
+
+import io.etcdaws.cli.ProcessExit;
+import io.etcdaws.reconcile.ExitCode;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Runs one-shot and periodic mode briefly on a loopback address, so that Java can record the classes for the class
+ * archive.
+ */
+final class Rehearsal {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration TIME_FOR_ROUNDS = Duration.ofSeconds(4);
+
+    private static final String PASSWORD = "rehearsal";
+
+    private Rehearsal() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        ProcessExit.after(LIMIT, () -> require(false, "over within " + LIMIT.toSeconds() + " s"));
+        try {
+            rehearse();
+        } catch (IOException | GeneralSecurityException e) {
+            require(false, e.toString());
+        }
+        System.exit(0);
+    }
+
+    private static void rehearse() throws IOException, GeneralSecurityException, InterruptedException {
+        Path directory = Files.createTempDirectory("etcd-aws-rehearsal");
+        Path peersFile = directory.resolve("etcd-peers");
+        Path keys = createKey(directory);
+        StandIn standIn = new StandIn();
+        String aws = "https://localhost:" + standIn.serveApis(keys, PASSWORD);
+        System.setProperty("javax.net.ssl.trustStore", keys.toString());
+        System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
+        System.setProperty("aws.accessKeyId", "none");
+        System.setProperty("aws.secretAccessKey", "none");
+        int management = freePort();
+        // Not this machine's data directory, because etcd-aws writes a note there.
+        Path data = directory.resolve("data");
+        Files.createFile(Files.createDirectories(data.resolve("member/wal")).resolve("0.wal"));
+        Map<String, String> environment = new HashMap<>();
+        environment.put("ETCD_AWS_ETCD_DATA_DIR", data.toString());
+        environment.put("ETCD_AWS_METADATA_ENDPOINT", standIn.serveMetadata());
+        environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
+        environment.put("ETCD_AWS_ETCD_CLIENT_PORT", "" + standIn.serveEtcd());
+        environment.put("ETCD_AWS_ETCD_PEER_PORT", "" + standIn.serveEtcd());
+        environment.put("ETCD_AWS_PEERS_FILE_PATH", peersFile.toString());
+        environment.put("ETCD_AWS_RECONCILE_INTERVAL", "1s");
+        environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", "127.0.0.1:" + management);
+
+        System.setProperty("aws.endpointUrl", aws);
+        require(Main.run(environment, "--once") == ExitCode.DONE, "the one-shot writes the file");
+        // Otherwise etcd-aws would ask the peers first.
+        Files.delete(Path.of(peersFile + ".lock"));
+        System.setProperty("aws.endpointUrl", "https://localhost:" + freePort());
+        require(Main.run(environment, "--once") == ExitCode.DONE, "etcd starts with its own data without AWS");
+        System.setProperty("aws.endpointUrl", aws);
+        Thread periodic = new Thread(() -> Main.run(environment), "rehearsed");
+        periodic.setDaemon(true);
+        periodic.start();
+        String pages = "http://127.0.0.1:" + management;
+        while (fetchStatus(URI.create(pages + "/health/ready")) != HttpURLConnection.HTTP_OK) {
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        Thread.sleep(TIME_FOR_ROUNDS.toMillis());
+        for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
+            require(fetchStatus(URI.create(pages + page)) == HttpURLConnection.HTTP_OK, page + " is there");
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder())
+                    .forEach(file -> file.toFile().delete());
+        }
+    }
+
+    /** Returns a PKCS #12 store with a key for localhost, so that the TLS classes are recorded, too. */
+    private static Path createKey(Path directory) throws IOException, InterruptedException {
+        String options = "-genkeypair -keyalg EC -dname CN=localhost -ext san=dns:localhost -keystore keys -storepass ";
+        ProcessBuilder keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool");
+        keytool.command().addAll(List.of((options + PASSWORD).split(" ")));
+        require(keytool.directory(directory.toFile()).inheritIO().start().waitFor() == 0, "keytool creates a key");
+        return directory.resolve("keys");
+    }
+
+    /** The HTTP status, or 0 without a connection. */
+    private static int fetchStatus(URI page) {
+        try {
+            HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
+            int status = connection.getResponseCode();
+            connection.disconnect();
+            return status;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** An incomplete rehearsal must not leave an archive. */
+    private static void require(boolean held, String what) {
+        if (!held) {
+            System.err.println("the rehearsal failed: " + what);
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
