@@ -27,15 +27,17 @@ class RunnerTest(DirectoryTest):
         write(self.lab / "test_bad_tests.py", FAILS)
         write(self.lab / "test_bad_import.py", "import missing\n")
         write(self.lab / "test_machines.py", "from cluster import Cluster\n")
+        write(self.lab / "test_node.py", "from scratch_root import ScratchRoot\n")
         write(self.lab / "test_page.py", PASSES)
 
     def deploy(self, *names: str, code: int = 0) -> str:
         return run(self.lab / "test-deploy", *names, code=code)
 
-    def test_everyFileButThePagesIsAJobAndMachinesRequireTheJar(self) -> None:
+    def test_everyFileButThePagesIsAJobAndItsImportsTellItsKind(self) -> None:
         jobs = re.findall(r"(?m)^\S.*", self.deploy("--list"))
-        self.assertEqual(["bad_import (without-jar)", "bad_tests (without-jar)", "good (without-jar)", "machines (with-jar)"], jobs)
-        self.assertIn("Run mvn package", self.deploy("with-jar", code=1))
+        self.assertEqual(["bad_import (without-jar)", "bad_tests (without-jar)", "good (without-jar)", "machines (slow)", "node (with-jar)"], jobs)
+        for kind in ("with-jar", "slow"):
+            self.assertIn("Run mvn package", self.deploy(kind, code=1))
 
     def test_aFailureStopsNoOtherJobAndNamesTheCommandThatRepeatsIt(self) -> None:
         said = self.deploy("without-jar", code=1)
