@@ -27,6 +27,14 @@ public final class AwsClients implements AutoCloseable {
         this.transport = new SdkTransport(system, settings, settings.callTimeout());
     }
 
+    public ActorSystem<?> system() {
+        return system;
+    }
+
+    public AwsSettings settings() {
+        return settings;
+    }
+
     /** This instance, from the instance metadata. */
     public Node node() {
         if (node == null) {

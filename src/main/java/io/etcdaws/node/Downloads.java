@@ -1,0 +1,81 @@
+package io.etcdaws.node;
+
+import io.etcdaws.aws.AwsClients;
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.snapshot.S3Store;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Fetches a SOURCE: a file, an {@code https://} URL or {@code s3://BUCKET/KEY}.
+ *
+ * @param environment may have {@code AWS_ENDPOINT_URL}
+ * @param aws is only called for a bucket
+ */
+public record Downloads(Programs programs, Map<String, String> environment, Supplier<AwsClients> aws) {
+    /** An existing target keeps its mode. A source that does not exist may have a {@link NoSuchFileException} as the cause. */
+    public void fetch(String source, Path target) throws IOException {
+        try {
+            if (source.startsWith("s3://")) {
+                fromBucket(source, target);
+            } else if (source.startsWith("https://")) {
+                fromServer(source, target);
+            } else {
+                copy(Files.newInputStream(Path.of(source)), target);
+            }
+        } catch (NoSuchFileException e) {
+            throw new IOException("cannot fetch " + source + ": it does not exist", e);
+        } catch (IOException | AwsFailure e) {
+            throw new IOException("cannot fetch " + source + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Uses curl, because it trusts the authorities that the operator has added to this machine. */
+    private void fromServer(String url, Path target) throws IOException {
+        Programs.Result result = programs.run(
+                "curl",
+                "-fsSL",
+                "--proto",
+                "=https",
+                "--connect-timeout",
+                "10",
+                "--retry",
+                "5",
+                "-o",
+                target.toString(),
+                url);
+        if (!result.succeeded()) {
+            throw new IOException(result.errors().strip());
+        }
+    }
+
+    private void fromBucket(String source, Path target) throws IOException {
+        String[] parts = source.substring("s3://".length()).split("/", 2);
+        if (parts.length < 2 || !parts[0].matches("[\\w.-]+") || parts[1].isEmpty()) {
+            throw new IOException("it must be s3://BUCKET/KEY");
+        }
+        Optional<URI> endpoint = Optional.ofNullable(environment.get("AWS_ENDPOINT_URL"))
+                .filter(url -> !url.isEmpty())
+                .map(URI::create);
+        AwsClients clients = aws.get();
+        URI bucket = URI.create("s3://" + parts[0]);
+        try (S3Store store = new S3Store(clients.system(), clients.settings(), bucket, clients.region(), endpoint)) {
+            copy(store.open(parts[1]), target);
+        }
+    }
+
+    private static void copy(InputStream from, Path target) throws IOException {
+        try (from;
+                OutputStream to = Files.newOutputStream(target)) {
+            from.transferTo(to);
+        }
+    }
+}

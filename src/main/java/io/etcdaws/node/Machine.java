@@ -1,0 +1,109 @@
+package io.etcdaws.node;
+
+import io.etcdaws.files.AtomicFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+/** The files and programs of a node. Tests give it another root directory and other programs. */
+public record Machine(Path root, Programs programs) {
+    /** Who owns a file, such as {@code root:etcd}, and its mode, such as {@code rw-r-----}. */
+    public record Access(String owner, String mode) {
+        public static final Access PUBLIC = new Access("root:root", "rw-r--r--");
+        public static final Access PRIVATE = new Access("root:root", "rw-------");
+        public static final Access PROGRAM = new Access("root:root", "rwxr-xr-x");
+    }
+
+    /** The one that this process runs on. */
+    public static Machine local(Map<String, String> environment) {
+        return new Machine(Path.of("/"), new Processes(environment));
+    }
+
+    /** Where a path such as {@code /etc/fstab} is. */
+    public Path path(String absolute) {
+        return root.resolve(absolute.replaceFirst("^/+", ""));
+    }
+
+    /** Empty if the file does not exist. */
+    public Optional<String> read(String file) throws IOException {
+        Path path = path(file);
+        return Files.exists(path)
+                ? Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
+                : Optional.empty();
+    }
+
+    public boolean put(String file, String content, Access access) throws IOException {
+        return put(file, content.getBytes(StandardCharsets.UTF_8), access);
+    }
+
+    /** Replaces a file in one step if its content differs, and returns whether it did. Only root may be able to write to its directory. */
+    public boolean put(String file, byte[] content, Access access) throws IOException {
+        Path target = path(file);
+        if (Files.isRegularFile(target)
+                && Files.size(target) == content.length
+                && Arrays.equals(Files.readAllBytes(target), content)) {
+            grant(target, access);
+            return false;
+        }
+        replace(target, access, temporary -> Files.write(temporary, content));
+        return true;
+    }
+
+    /** The same for content that is too large for the memory. */
+    public boolean put(String file, Path content, Access access) throws IOException {
+        Path target = path(file);
+        if (Files.isRegularFile(target) && Files.mismatch(target, content) < 0) {
+            grant(target, access);
+            return false;
+        }
+        replace(target, access, temporary -> {
+            try (var out = Files.newOutputStream(temporary)) {
+                Files.copy(content, out);
+            }
+        });
+        return true;
+    }
+
+    private interface Writer {
+        void fill(Path file) throws IOException;
+    }
+
+    /** Nobody else can read the new file before it has its owner. */
+    private void replace(Path target, Access access, Writer writer) throws IOException {
+        createDirectories(target.resolveSibling(""));
+        Path temporary = AtomicFile.createTemporary(target);
+        try {
+            writer.fill(temporary);
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                channel.force(true);
+            }
+            grant(temporary, access);
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /** Everybody may read those that are new, whatever the umask is. */
+    public void createDirectories(Path directory) throws IOException {
+        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            createDirectories(directory.resolve("..").normalize());
+            Files.createDirectories(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    public void grant(Path path, Access access) throws IOException {
+        programs.require("chown", access.owner(), path.toString());
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(access.mode()));
+    }
+}

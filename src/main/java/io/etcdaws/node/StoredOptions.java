@@ -1,0 +1,32 @@
+package io.etcdaws.node;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The options of the last run of {@code setup}. Its file has one word on each line. */
+public record StoredOptions(List<String> words) {
+    public static final String FILE = "/etc/etcd-aws/setup.options";
+
+    /** Empty if setup has not run on this machine. */
+    public static Optional<StoredOptions> read(Machine machine) throws IOException {
+        return machine.read(FILE).map(text -> new StoredOptions(text.lines().toList()));
+    }
+
+    /** Of an option such as {@code --tls-name}. */
+    public List<String> values(String option) {
+        List<String> values = new ArrayList<>();
+        for (int i = 1; i < words.size(); i++) {
+            if (words.get(i - 1).equals(option)) {
+                values.add(words.get(i));
+            }
+        }
+        return values;
+    }
+
+    /** The last value. */
+    public Optional<String> value(String option) {
+        return values(option).stream().reduce((earlier, later) -> later);
+    }
+}
