@@ -58,7 +58,7 @@ class MachineTest {
         IOException failure =
                 assertThrows(IOException.class, () -> programs.require("sh", "-c", "echo $WORD >&2; exit 3"));
 
-        assertTrue(failure.getMessage().endsWith("failed with exit code 3: no"), failure.getMessage());
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("failed with exit code 3: no"), failure.getMessage());
         assertEquals(127, programs.run(root.resolve("missing").toString()).exitCode());
     }
 }
