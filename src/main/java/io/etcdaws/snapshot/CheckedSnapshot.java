@@ -1,5 +1,6 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -9,11 +10,16 @@ import java.util.Optional;
 
 /**
  * A snapshot whose end is checked while it is read: its last 32 bytes must be the SHA-256 of everything before them. Otherwise the
- * read that reaches the end fails.
+ * read that reaches the end throws {@link DamagedSnapshot}.
  */
-public final class CheckedSnapshot extends InputStream {
-    private static final int HASH_BYTES = 32;
+final class CheckedSnapshot extends InputStream {
+    static final int HASH_BYTES = 32;
 
+    /** A database is a multiple of this, which is how etcdutl knows whether a hash follows. */
+    private static final int SECTOR_BYTES = 512;
+
+    private final String name;
+    private final boolean mayLackHash;
     private final InputStream snapshot;
     private final MessageDigest digest = sha256Digest();
 
@@ -29,11 +35,28 @@ public final class CheckedSnapshot extends InputStream {
     /**
      * Checks what this stream holds.
      *
+     * @param name of the snapshot, for messages
      * @param expected the SHA-256 that its database must have, if that is known
      */
-    public CheckedSnapshot(InputStream snapshot, Optional<String> expected) {
+    CheckedSnapshot(String name, InputStream snapshot, Optional<String> expected) {
+        this(name, snapshot, expected, false);
+    }
+
+    private CheckedSnapshot(String name, InputStream snapshot, Optional<String> expected, boolean mayLackHash) {
+        this.name = name;
         this.snapshot = snapshot;
         this.expected = expected;
+        this.mayLackHash = mayLackHash;
+    }
+
+    /** Checks what a member streams. */
+    static CheckedSnapshot of(MemberSnapshot member) {
+        return new CheckedSnapshot("the snapshot that etcd sent", member.data(), Optional.empty());
+    }
+
+    /** Also accepts a copy of a database, which has no hash. */
+    static CheckedSnapshot orDatabase(String name, InputStream snapshot) {
+        return new CheckedSnapshot(name, snapshot, Optional.empty(), true);
     }
 
     static MessageDigest sha256Digest() {
@@ -71,19 +94,28 @@ public final class CheckedSnapshot extends InputStream {
     }
 
     private void finish() throws IOException {
-        if (!sha256.isEmpty()) {
+        if (!sha256.isEmpty() || !hasChecksum()) {
             return;
         }
         byte[] hash = digest.digest();
         if (held < HASH_BYTES || !MessageDigest.isEqual(hash, last)) {
-            throw new IOException(
-                    "the snapshot is damaged or incomplete: its checksum does not match after " + size + " bytes");
+            throw new DamagedSnapshot(
+                    name,
+                    size % SECTOR_BYTES == HASH_BYTES
+                            ? "its checksum does not match"
+                            : "it is cut off after " + size + " bytes");
         }
         sha256 = HexFormat.of().formatHex(hash);
         if (expected.filter(known -> !known.equals(sha256)).isPresent()) {
-            throw new IOException(
-                    "this is not the snapshot that was saved: its SHA-256 is " + sha256 + ", not " + expected.get());
+            throw new DamagedSnapshot(
+                    name,
+                    "it is not the snapshot that was saved. Its SHA-256 is " + sha256 + ", not " + expected.get());
         }
+    }
+
+    /** Whether a hash follows the database, once it was read to the end. */
+    boolean hasChecksum() {
+        return !mayLackHash || size % SECTOR_BYTES != 0;
     }
 
     @Override
@@ -93,7 +125,7 @@ public final class CheckedSnapshot extends InputStream {
 
     /** Bytes of the database, without the hash, once it was read to the end. */
     long databaseSize() {
-        return size - HASH_BYTES;
+        return hasChecksum() ? size - HASH_BYTES : size;
     }
 
     /** The SHA-256 of the database in hexadecimal, once it was read to the end. */

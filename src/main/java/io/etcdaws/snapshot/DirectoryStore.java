@@ -6,6 +6,8 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Files below a directory, readable by their owner only. For laptops, tests, and file systems that all nodes share. */
 public record DirectoryStore(Path root) implements SnapshotStore {
@@ -33,11 +36,10 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        if (!Files.isDirectory(root)) {
-            return List.of();
-        }
+        // Only the prefix's directory is read, so that nothing else in the location can be in the way.
+        Path top = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
         List<String> names = new ArrayList<>();
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
+        Files.walkFileTree(top, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                 names.add(root.relativize(file).toString());
@@ -46,8 +48,10 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE; // another node has just deleted it
+                boolean foreign = !file.equals(top) && (top.equals(root) || file.endsWith("lost+found"));
+                // A missing file was never written, or another node has just deleted it.
+                if (foreign || failure instanceof NoSuchFileException || failure instanceof FileSystemLoopException) {
+                    return FileVisitResult.CONTINUE;
                 }
                 throw failure;
             }

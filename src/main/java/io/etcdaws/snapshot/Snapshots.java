@@ -8,9 +8,9 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Retention;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ public final class Snapshots {
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
-    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final Pattern ENCODED = Pattern.compile("(?:[\\w.*+-]|%[0-9A-F]{2})++");
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
@@ -60,6 +60,19 @@ public final class Snapshots {
 
     public static Snapshots of(SnapshotStore store, String group) {
         return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/");
+    }
+
+    /** The names of the groups that have snapshots in a store, sorted. */
+    public static List<String> groups(SnapshotStore store) throws IOException {
+        return store.list("").stream()
+                .filter(name -> name.endsWith(DESCRIPTION))
+                .map(name -> name.split("/", 2))
+                .filter(parts -> parts.length == 2 && ENCODED.matcher(parts[0]).matches())
+                .filter(parts -> SnapshotId.parse(parts[1].split("\\.", 2)[0]).isPresent())
+                .map(parts -> URLDecoder.decode(parts[0], UTF_8))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The names of all snapshots, readable or not, the newest first. */
@@ -145,18 +158,11 @@ public final class Snapshots {
     }
 
     /**
-     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Reading it to
-     * the end fails if it is damaged, or does not match its description.
+     * The data of a snapshot as etcd streamed it, which is what {@code etcdutl snapshot restore} takes. Opening or reading
+     * it throws {@link DamagedSnapshot} if it is missing, damaged, or does not match its description.
      */
     public InputStream open(Snapshot snapshot) throws IOException {
-        String name = prefix + snapshot.id() + DATA;
-        InputStream file = store.open(name);
-        try {
-            return new CheckedSnapshot(new GZIPInputStream(file, BUFFER_BYTES), Optional.of(snapshot.sha256()));
-        } catch (EOFException e) {
-            file.close();
-            throw new IOException(store + "/" + name + " is damaged: it is empty or cut off. Use another snapshot", e);
-        }
+        return StoredData.open(store, prefix + snapshot.id() + DATA, snapshot);
     }
 
     /** The store's time, see {@link SnapshotStore#tryToWrite}. */
@@ -196,7 +202,7 @@ public final class Snapshots {
      */
     Optional<Snapshot> save(MemberSnapshot member, Instant at, Instant now) throws IOException {
         SnapshotId id = new SnapshotId(member.cluster(), at);
-        CheckedSnapshot data = new CheckedSnapshot(member.data(), Optional.empty());
+        CheckedSnapshot data = CheckedSnapshot.of(member);
         try (SnapshotStore.Upload upload = store.create(prefix + id + DATA);
                 ParallelGzip compressed = new ParallelGzip(upload)) {
             data.transferTo(compressed);
@@ -232,7 +238,7 @@ public final class Snapshots {
         Path absolute = file.toAbsolutePath();
         SnapshotStore directory = new DirectoryStore(absolute.resolveSibling(""));
         try (SnapshotStore.Upload upload = directory.create(String.valueOf(absolute.getFileName()))) {
-            new CheckedSnapshot(member.data(), Optional.empty()).transferTo(upload);
+            CheckedSnapshot.of(member).transferTo(upload);
             if (!upload.commit()) {
                 throw new FileAlreadyExistsException(file + " exists; name a new file");
             }

@@ -167,6 +167,60 @@ class SnapshotsTest {
     }
 
     @Test
+    void callsDataDamagedThatIsCutOffOrMissing() throws IOException {
+        Snapshot saved = save(snapshots, CONTENT, 0);
+        Path file = directory.resolve("group").resolve(ID + ".db.gz");
+        byte[] whole = Files.readAllBytes(file);
+
+        for (int length : List.of(0, 5, whole.length / 2, whole.length - 1)) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            assertEquals("file://" + file + " is damaged: it is empty or cut off", assertUnreadable(saved));
+        }
+        Files.writeString(file, "<html>");
+        assertTrue(assertUnreadable(saved).endsWith("is corrupt"));
+        Files.delete(file);
+        assertTrue(assertUnreadable(saved).endsWith(file + " is missing"));
+    }
+
+    @Test
+    void stopsReadingAtTheRecordedSize() throws IOException {
+        Snapshot saved = save(snapshots, CONTENT, 0);
+        Snapshot large = save(snapshots, new byte[10_000_000], 1);
+        Path files = directory.resolve("group");
+        Files.copy(files.resolve(large.id() + ".db.gz"), files.resolve(ID + ".db.gz"), REPLACE_EXISTING);
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+
+        try (InputStream data = snapshots.open(saved)) {
+            assertThrows(DamagedSnapshot.class, () -> data.transferTo(read));
+        }
+
+        assertTrue(read.size() <= CONTENT.length + 32);
+    }
+
+    @Test
+    void namesTheGroupsThatHaveSnapshots() throws IOException {
+        save(snapshots, CONTENT, 0);
+        save(snapshots, CONTENT, 1);
+        save(Snapshots.of(store, "etcd prod/1"), CONTENT, 0);
+        write(store, "other/notes.json", "not a snapshot");
+        write(store, "100%/" + ID + ".json", "not of etcd-aws");
+
+        assertEquals(List.of("etcd prod/1", "group"), Snapshots.groups(store));
+    }
+
+    @Test
+    void listsWhatItSavedBehindASymbolicLink() throws IOException {
+        Path link =
+                Files.createSymbolicLink(directory.resolve("link"), Files.createDirectory(directory.resolve("disk")));
+        DirectoryStore linked = new DirectoryStore(link);
+
+        save(Snapshots.of(linked, "group"), CONTENT, 0);
+
+        assertEquals(List.of(ID), Snapshots.of(linked, "group").list());
+        assertEquals(List.of("group"), Snapshots.groups(linked));
+    }
+
+    @Test
     void readingTheFileOfAnotherSnapshotFails() throws IOException {
         Snapshot saved = save(snapshots, CONTENT, 0);
         Snapshot other = save(snapshots, new byte[7], 1);
@@ -194,7 +248,7 @@ class SnapshotsTest {
     void checksTheSnapshotHoweverItIsRead() throws IOException {
         for (int step : List.of(1, 7, 31, 32, 33, 64, 20_000)) {
             CheckedSnapshot checked =
-                    new CheckedSnapshot(new ByteArrayInputStream(streamed(CONTENT)), Optional.empty());
+                    new CheckedSnapshot("it", new ByteArrayInputStream(streamed(CONTENT)), Optional.empty());
             ByteArrayOutputStream read = new ByteArrayOutputStream();
             byte[] buffer = new byte[step];
             for (int count = checked.read(buffer); count >= 0; count = checked.read(buffer)) {
@@ -299,10 +353,13 @@ class SnapshotsTest {
         return in.save(member(streamed(content)), at, at).orElseThrow();
     }
 
-    private void assertUnreadable(Snapshot snapshot) throws IOException {
-        try (InputStream data = snapshots.open(snapshot)) {
-            assertThrows(IOException.class, data::readAllBytes);
-        }
+    private String assertUnreadable(Snapshot snapshot) {
+        return String.valueOf(assertThrows(DamagedSnapshot.class, () -> {
+                    try (InputStream data = snapshots.open(snapshot)) {
+                        data.readAllBytes();
+                    }
+                })
+                .getMessage());
     }
 
     private static MemberSnapshot member(byte[] data) {
