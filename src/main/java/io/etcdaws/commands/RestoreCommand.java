@@ -10,6 +10,7 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.Settings;
+import io.etcdaws.config.TypedTime;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
@@ -18,17 +19,15 @@ import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Restore;
 import io.etcdaws.restore.RestorePlan;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
 
 /** Restores a snapshot on this node. {@link Restore} has the steps. */
 final class RestoreCommand implements Change<RestorePlan> {
-    private static final Option<Instant> AT = Option.of(
+    private static final Option<TypedTime> AT = Option.of(
             "--at",
             "TIME",
-            RestoreCommand::time,
-            "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z.");
+            TypedTime::parse,
+            "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
 
     private static final Option<Boolean> REPLACE =
             Option.flag("--replace", "Replace a cluster that serves. Everything written after the snapshot is lost.");
@@ -58,16 +57,9 @@ final class RestoreCommand implements Change<RestorePlan> {
                 .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.");
     }
 
-    private static Instant time(String text) {
-        try {
-            return Instant.parse(text);
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a time such as 2026-12-17T12:00:00Z", e);
-        }
-    }
-
     @Override
     public RestorePlan plan(Session session) throws CommandFailed, IOException, Misuse {
+        session.invocation().value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
         Restore restore = restore(session);
         session.atEnd(restore::deleteFetched);
         return restore.plan();
@@ -95,7 +87,7 @@ final class RestoreCommand implements Change<RestorePlan> {
         Settings settings = session.settings();
         Restore.Request request = new Restore.Request(
                 source,
-                invocation.value(AT),
+                invocation.value(AT).map(TypedTime::instant),
                 invocation.has(REPLACE),
                 settings.reconcile().timeout());
         Restore.Target target = target(settings);

@@ -16,7 +16,7 @@ final class EnvironmentVariables {
     static final String ETCD_DATA_DIR = "ETCD_DATA_DIR";
 
     private static final String ETCD_WAL_DIR = "ETCD_WAL_DIR";
-    private static final String PREFIX = "ETCD_AWS_";
+    static final String PREFIX = "ETCD_AWS_";
 
     /** Other variables and their keys; later ones override earlier ones. */
     private static final List<Map.Entry<String, String>> BORROWED = List.of(

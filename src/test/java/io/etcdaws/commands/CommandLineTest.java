@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,16 @@ final class CommandLineTest {
                 List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10),
                 Arrays.stream(ExitCode.values()).map(ExitCode::code).toList());
         assertEquals(7, ExitCode.REFUSED.code());
+    }
+
+    @Test
+    void aRestoreSaysFirstWhichZoneItTookForATime() {
+        CommandLines lines = new CommandLines();
+        // Ends at the next step, because no data directory is set.
+        assertEquals(ExitCode.CONFIGURATION, lines.run("snapshot restore latest --at '2026-12-17 12:00' --dry-run"));
+        assertTrue(
+                lines.results().contains("assuming this machine's time zone " + ZoneId.systemDefault()),
+                lines.results());
     }
 
     @ParameterizedTest
@@ -194,6 +205,7 @@ final class CommandLineTest {
         "snapshot, snapshot needs a command: save",
         "snapshot restore, name the data to restore",
         "snapshot restore c1/2026-12-17T120000Z --at 2026-12-17T12:00:00Z, --at only works with latest",
+        "snapshot restore latest --at 01/02/2026, '01/02/2026' is not a time",
         "snapshot save https://my-bucket/etcd, cannot save to 'https://my-bucket/etcd'",
         "snapshot save s3:/my-bucket, cannot save to",
         "snapshot save -, cannot save to '-'",

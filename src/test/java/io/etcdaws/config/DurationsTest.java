@@ -21,13 +21,21 @@ final class DurationsTest {
         "9nanos, PT0.000000009S",
         "PT1M30S, PT1M30S",
         "' 2 S ', PT2S",
+        "30min, PT30M",
+        "1h30m, PT90M",
+        "1h 30min, PT90M",
+        "'1 hour, 30 mins', PT90M",
+        "1 hour and 30 minutes, PT90M",
+        "1.5h, PT90M",
+        "45 sec, PT45S",
+        "2w, PT336H",
     })
-    void areReadAsHoconAndIsoSpellThem(String text, Duration duration) {
+    void areReadAsPeopleSpellThem(String text, Duration duration) {
         assertEquals(Optional.of(duration), Durations.parse(text));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "1.5s", "5 parsecs", "P"})
+    @ValueSource(strings = {"", "5", "s", "1,5s", "1h30", "1m30m", "1 month", "01:30", "5 parsecs", "P"})
     @ValueSource(strings = {"0s", "-5s", "31d", "PT-1S", "9999999999s", "p30000000000d"})
     void needAUnitAndAreWithinLimits(String text) {
         assertEquals(Optional.empty(), Durations.parse(text));
