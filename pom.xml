@@ -36,6 +36,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <prometheus.version>1.10.0</prometheus.version>
 
     <junit.version>5.14.5</junit.version>
@@ -185,6 +186,34 @@
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
+      <artifactId>secretsmanager</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>ssm</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
       <exclusions>
         <exclusion>
@@ -232,6 +261,12 @@
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>${prometheus.version}</version>
+    </dependency>
+    <!-- Encodes certificates, which the JDK cannot do. The JDK signs them, so Bouncy Castle's provider is not used. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -525,6 +560,9 @@
                     <exclude>NOTICE</exclude>
                     <exclude>META-INF/*_pekko-protobuf-*</exclude>
                     <exclude>module-info.class</exclude>
+                    <!-- Bouncy Castle's provider, and texts that only its unused parts need. -->
+                    <exclude>META-INF/services/java.security.Provider</exclude>
+                    <exclude>org/bouncycastle/**/*.properties</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -571,7 +609,7 @@
                   <jvmarg value="-XX:+UseSerialGC"/>
                   <!-- S3's client sets options of any request, so ProGuard would keep all of EC2's 700 calls. Only DescribeInstances is used. -->
                   <arg value="-injars"/>
-                  <arg value="${project.build.directory}/whole.jar(software/amazon/awssdk/services/ec2/model/Ec2Re*,software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,software/amazon/awssdk/services/ec2/model/*SpecificationRe*,software/amazon/awssdk/services/ec2/model/EnaSrd*,software/amazon/awssdk/services/ec2/model/*OptionsRe*,software/amazon/awssdk/services/ec2/model/OperatorRe*,software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,!software/amazon/awssdk/services/ec2/model/*Request*,!software/amazon/awssdk/services/ec2/model/*Response*,**)"/>
+                  <arg value="${project.build.directory}/whole.jar(software/amazon/awssdk/services/ec2/model/Ec2Re*,software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,software/amazon/awssdk/services/ec2/model/*SpecificationRe*,software/amazon/awssdk/services/ec2/model/EnaSrd*,software/amazon/awssdk/services/ec2/model/*OptionsRe*,software/amazon/awssdk/services/ec2/model/OperatorRe*,software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,!software/amazon/awssdk/services/ec2/model/*Request*,!software/amazon/awssdk/services/ec2/model/*Response*,software/amazon/awssdk/services/ssm/model/SsmRe*,software/amazon/awssdk/services/ssm/model/GetParameterRe*,!software/amazon/awssdk/services/ssm/model/*Request*,!software/amazon/awssdk/services/ssm/model/*Response*,**)"/>
                   <arg value="-outjars"/>
                   <arg file="${project.build.directory}/shrunk.jar"/>
                   <arg value="-libraryjars"/>
@@ -597,6 +635,7 @@
                   <zipfileset src="${org.apache.pekko:pekko-actor_2.13:jar}" includes="META-INF/LICENSE" fullpath="META-INF/licenses/pekko"/>
                   <zipfileset src="${org.apache.pekko:pekko-http-core_2.13:jar}" includes="META-INF/LICENSE" fullpath="META-INF/licenses/pekko-http"/>
                   <zipfileset src="${software.amazon.awssdk:sdk-core:jar}" includes="META-INF/LICENSE.txt" fullpath="META-INF/licenses/aws-sdk"/>
+                  <zipfileset src="${org.bouncycastle:bcpkix-jdk18on:jar}" includes="META-INF/LICENSE.md" fullpath="META-INF/licenses/bouncy-castle"/>
                   <zipfileset src="${org.slf4j:slf4j-api:jar}" includes="META-INF/LICENSE.txt" fullpath="META-INF/licenses/slf4j"/>
                 </zip>
               </target>

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** A PEM file as openssl and cfssl write it, with several blocks and comments. */
-record Pem(Path file, String text) {
+public record Pem(Path file, String text) {
     private record Block(String label, String body) {}
 
     // RFC 7468. Text between the blocks is skipped.
@@ -39,7 +39,7 @@ record Pem(Path file, String text) {
     private static final int DER_CURVE_OF_KEY = 0xa0;
 
     /** At least one. */
-    List<X509Certificate> certificates() throws CredentialsException {
+    public List<X509Certificate> certificates() throws CredentialsException {
         List<X509Certificate> found = new ArrayList<>();
         for (Block block : blocks()) {
             if (block.label().equals("CERTIFICATE") || block.label().equals("X509 CERTIFICATE")) {
@@ -53,7 +53,7 @@ record Pem(Path file, String text) {
     }
 
     /** Reads PKCS#8, PKCS#1 or SEC1. */
-    PrivateKey privateKey() throws CredentialsException {
+    public PrivateKey privateKey() throws CredentialsException {
         byte[] curve = {};
         for (Block block : blocks()) {
             boolean key = block.label().endsWith("PRIVATE KEY");

@@ -8,7 +8,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ final class TlsMaterial {
         List<X509Certificate> chain = certificates(certFile);
         PrivateKey key = pem(keyFile).privateKey();
         List<X509Certificate> owned =
-                chain.stream().filter(it -> belongTogether(it, key)).toList();
+                chain.stream().filter(it -> Signatures.belongTogether(it, key)).toList();
         if (owned.isEmpty()) {
             throw new CredentialsException("the key in " + keyFile + " does not belong to the certificate in "
                     + certFile + " (" + subjectOf(chain.get(0)) + ")");
@@ -118,31 +117,6 @@ final class TlsMaterial {
 
     private static String subjectOf(X509Certificate certificate) {
         return "'" + certificate.getSubjectX500Principal().getName() + "'";
-    }
-
-    /** Checks with a signature, for any kind of key. */
-    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) {
-        try {
-            Signature signer = Signature.getInstance(signatureAlgorithm(key));
-            byte[] sample = {1, 2, 3};
-            signer.initSign(key);
-            signer.update(sample);
-            byte[] signature = signer.sign();
-            // initVerify(certificate) would require a key usage.
-            signer.initVerify(certificate.getPublicKey());
-            signer.update(sample);
-            return signer.verify(signature);
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
-    private static String signatureAlgorithm(PrivateKey key) {
-        return switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> key.getAlgorithm();
-        };
     }
 
     /**

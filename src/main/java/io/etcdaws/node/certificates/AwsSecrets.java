@@ -1,0 +1,69 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.aws.AwsClients;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerAsyncClient;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
+import software.amazon.awssdk.services.ssm.SsmAsyncClient;
+
+/** Calls Secrets Manager and the Parameter Store. Its methods fail with {@link AwsFailure}. */
+final class AwsSecrets {
+    private final Supplier<AwsClients> aws;
+    private @Nullable SecretsManagerAsyncClient secrets;
+
+    AwsSecrets(Supplier<AwsClients> aws) {
+        this.aws = aws;
+    }
+
+    StoredValue getSecret(TlsSource source) throws IOException {
+        SecretsManagerAsyncClient client = secrets();
+        GetSecretValueResponse answer = aws.get()
+                .call("secretsmanager:GetSecretValue", () -> client.getSecretValue(it -> it.secretId(source.name())));
+        if (answer.secretString() == null) {
+            throw new IOException(
+                    "its value is binary. Store it as a string"); // It must not count as empty, and be replaced.
+        }
+        return new StoredValue(source, answer.secretString(), Optional.ofNullable(answer.versionId()));
+    }
+
+    void putSecret(TlsSource source, String version, String content) {
+        SecretsManagerAsyncClient client = secrets();
+        aws.get()
+                .call(
+                        "secretsmanager:PutSecretValue",
+                        () -> client.putSecretValue(it -> it.secretId(source.name())
+                                .clientRequestToken(version)
+                                .secretString(content)));
+    }
+
+    String getParameter(TlsSource source) {
+        SsmAsyncClient client = aws.get().client(SsmAsyncClient.builder());
+        return aws.get()
+                .call(
+                        "ssm:GetParameter",
+                        () -> client.getParameter(it -> it.name(source.name()).withDecryption(true)))
+                .parameter()
+                .value();
+    }
+
+    /** Empty if AWS has not answered. */
+    static String errorCode(Exception failure) {
+        return failure.getCause() instanceof AwsServiceException answer && answer.awsErrorDetails() != null
+                ? Objects.requireNonNullElse(answer.awsErrorDetails().errorCode(), "")
+                : "";
+    }
+
+    private SecretsManagerAsyncClient secrets() {
+        if (secrets == null) {
+            secrets = aws.get().client(SecretsManagerAsyncClient.builder());
+        }
+        return secrets;
+    }
+}

@@ -1,0 +1,69 @@
+package io.etcdaws.node.certificates;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.ClientCredentials;
+import io.etcdaws.rules.certificates.Section;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Signature;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Creates authorities, and the credentials that an authority gives to users of etcd. */
+public record Issuer(Authority authority, Instant now) {
+    /** So high that a token never becomes outdated when users or roles change. */
+    private static final long AUTH_REVISION = (1L << 53) - 1;
+
+    public static Authority newAuthority(Instant now) throws IOException {
+        return new Authority(
+                Authority.Format.SECTIONS,
+                Signer.create("members", now),
+                Signer.create("clients", now),
+                new Section(X509.newKey()));
+    }
+
+    public ClientCredentials credentials(String user) throws IOException {
+        Signer signer = new Signer(authority.clients(), now);
+        String key = X509.newKey();
+        return new ClientCredentials(
+                new Section(signer.signClient(key, Optional.of(user)) + key),
+                new Section(authority.members().trusted()),
+                new Section(signer.signClient(key, Optional.empty())),
+                new Section(tokens(user)));
+    }
+
+    /**
+     * A token authenticates a user to etcd's JSON API without a login, which would require quorum. There is a line for each key, because members
+     * switch keys one at a time.
+     */
+    String tokens(String user) throws IOException {
+        StringBuilder lines = new StringBuilder();
+        for (String key : authority.tokens().keys()) {
+            lines.append(token(user, key)).append('\n');
+        }
+        return lines.toString();
+    }
+
+    private static String token(String user, String key) throws IOException {
+        JsonObject claims = new JsonObject();
+        claims.addProperty("username", user);
+        claims.addProperty("revision", AUTH_REVISION);
+        String text = encode("{\"alg\":\"ES256\",\"typ\":\"JWT\"}".getBytes(StandardCharsets.UTF_8)) + "."
+                + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
+        try {
+            Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
+            signature.initSign(X509.key(key).orElseThrow(() -> new GeneralSecurityException("its key is unreadable")));
+            signature.update(text.getBytes(StandardCharsets.UTF_8));
+            return text + "." + encode(signature.sign());
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot sign a token: " + e.getMessage() + "; nothing was changed", e);
+        }
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

@@ -1,0 +1,108 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Machine;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.ClientCredentials;
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks the sources of a node's certificates, and renews them. Each failure is an {@link IOException} with a message for people. */
+public final class NodeCertificates {
+    private static final Pattern SOURCE_ADDRESS = Pattern.compile(" src ([0-9a-f.:]+)");
+
+    private final Machine machine;
+    private final PkiDirectory directory;
+    private final TlsSources sources;
+    private final Timing timing;
+
+    /** The supplier of AWS clients in the downloads is called often, and must always return the same object. */
+    public NodeCertificates(Machine machine, Downloads downloads, Timing timing) {
+        this.machine = machine;
+        this.directory = new PkiDirectory(machine);
+        this.sources = new TlsSources(new Store(machine, downloads, timing), timing);
+        this.timing = timing;
+    }
+
+    /** Fails unless this machine can use the authority, or create one there. Changes nothing. */
+    public Authority.Format checkAuthority(String source) throws IOException {
+        StoredValue found = sources.readAuthority(new TlsSource(source), directory.read());
+        return found.isEmpty()
+                ? Authority.Format.SECTIONS
+                : Authority.parse(found.content()).format();
+    }
+
+    /** Fails unless the source is empty or has a client's credentials. Changes nothing. */
+    public void checkClient(String source) throws IOException {
+        sources.readClient(new TlsSource(source));
+    }
+
+    /** Returns the replaced files, such as {@code /etc/etcd-aws/pki/node.pem}. The group {@code etcd} must exist. */
+    public List<String> renew(TlsOptions options) throws IOException {
+        return apply(plan(options));
+    }
+
+    /** Changes nothing. */
+    public RenewalPlan plan(TlsOptions options) throws IOException {
+        Installed installed = directory.read();
+        if (options.authority().isPresent()) {
+            return plan(options, sources.readAuthority(options.requireAuthority(), installed), installed);
+        }
+        String client = options.client()
+                .orElseThrow(() -> new IOException("this machine was set up without TLS; nothing was changed"));
+        return plan(options, sources.readClient(new TlsSource(client)), installed);
+    }
+
+    private RenewalPlan plan(TlsOptions options, StoredValue found, Installed installed) throws IOException {
+        List<Replacement> replacements;
+        if (found.isEmpty()) {
+            replacements = List.of();
+        } else if (options.authority().isPresent()) {
+            Issuer issuer = new Issuer(Authority.parse(found.content()), timing.now());
+            replacements = Replacements.fromAuthority(issuer, ownAddress(), options.names(), installed);
+        } else {
+            replacements = Replacements.fromCredentials(ClientCredentials.parse(found.content()), installed);
+        }
+        return new RenewalPlan(options, found, installed, replacements);
+    }
+
+    /** Returns the replaced files. If another process has written files since the plan was made, it plans again. */
+    public List<String> apply(RenewalPlan planned) throws IOException {
+        if (planned.steps().isEmpty()) {
+            return List.of();
+        }
+        Closeable lock = directory.lock();
+        try (lock) {
+            RenewalPlan plan = directory.read().equals(planned.installed()) ? planned : plan(planned.options());
+            if (plan.found().isEmpty()) {
+                StoredValue found = plan.options().authority().isPresent()
+                        ? sources.createAuthority(plan.found(), plan.installed())
+                        : sources.awaitClient(plan.found().source());
+                plan = plan(plan.options(), found, plan.installed());
+            }
+            for (Replacement replacement : plan.replacements()) {
+                directory.write(replacement);
+            }
+            return plan.replacements().stream().map(it -> it.file().path()).toList();
+        }
+    }
+
+    /** The source address of the default route. The destinations are reserved for documentation, and nothing is sent to them. */
+    private String ownAddress() throws IOException {
+        for (String destination : List.of("192.0.2.1", "2001:db8::1")) {
+            Matcher address = SOURCE_ADDRESS.matcher(machine.programs()
+                    .run("ip", "-o", "route", "get", destination)
+                    .output());
+            if (address.find()) {
+                return address.group(1);
+            }
+        }
+        throw new IOException("cannot find the address of this machine: no route");
+    }
+}

@@ -1,0 +1,26 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.rules.certificates.StoredValue;
+import java.util.List;
+
+/**
+ * What a renewal will write.
+ *
+ * @param found the authority, or else the client's credentials. If it is empty, the files are not known yet
+ * @param installed the files that the plan was made for
+ */
+public record RenewalPlan(TlsOptions options, StoredValue found, Installed installed, List<Replacement> replacements) {
+    /** For people. Empty if nothing is due. */
+    public List<String> steps() {
+        if (!found.isEmpty()) {
+            return replacements.stream().map(Replacement::toString).toList();
+        }
+        return List.of(
+                options.authority().isPresent()
+                        ? "create an authority in " + found.source() + ", which is empty"
+                        : "wait until the members have stored a client certificate in " + found.source(),
+                "write this node's files in " + PkiFile.DIRECTORY);
+    }
+}

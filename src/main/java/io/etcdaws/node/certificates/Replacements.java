@@ -1,0 +1,112 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.model.Address;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.ClientCredentials;
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.Issued;
+import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.rules.certificates.Renewal;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Works out the files that a node must replace, in the order in which they must be written. */
+final class Replacements {
+    private static final String FOLLOWS = "it differs from the source";
+
+    private final Installed installed;
+    private final Map<PkiFile, Replacement> replacements = new LinkedHashMap<>();
+
+    private Replacements(Installed installed) {
+        this.installed = installed;
+    }
+
+    /** For a node that can read the authority. */
+    static List<Replacement> fromAuthority(Issuer issuer, String address, List<String> names, Installed installed)
+            throws IOException {
+        Replacements all = new Replacements(installed);
+        all.renewNode(issuer, address, names);
+        if (issuer.authority().format() == Authority.Format.SINGLE) {
+            all.put(PkiFile.CA, FOLLOWS, issuer.authority().members().trusted());
+            all.put(
+                    PkiFile.CLIENT,
+                    "it is a copy of the node's certificate and key",
+                    all.content(PkiFile.NODE) + all.content(PkiFile.NODE_KEY));
+        } else {
+            // In this order, because ca.pem without client-ca.pem means format 1.
+            all.put(PkiFile.CLIENT_CA, FOLLOWS, issuer.authority().trustedForClients());
+            all.put(PkiFile.CA, FOLLOWS, issuer.authority().members().trusted());
+            all.renewAdministrator(issuer);
+        }
+        return List.copyOf(all.replacements.values());
+    }
+
+    /** For a proxy. */
+    static List<Replacement> fromCredentials(ClientCredentials offered, Installed installed) throws IOException {
+        Replacements all = new Replacements(installed);
+        all.put(PkiFile.CLIENT, FOLLOWS, offered.identity().text());
+        all.put(PkiFile.CA, FOLLOWS, offered.authority().text());
+        all.put(
+                PkiFile.JSON,
+                FOLLOWS,
+                offered.json().text() + String.join("", offered.identity().keys()));
+        all.put(PkiFile.TOKEN, FOLLOWS, offered.token().text());
+        return List.copyOf(all.replacements.values());
+    }
+
+    private void renewNode(Issuer issuer, String address, List<String> names) throws IOException {
+        Authority authority = issuer.authority();
+        Optional<Issued> found = X509.inspect(content(PkiFile.NODE), content(PkiFile.NODE_KEY), authority.members());
+        Optional<String> reason = Renewal.ofNode(found, Address.parse(address), names, issuer.now());
+        if (reason.isEmpty()) {
+            return;
+        }
+        // Reuses the key, so that only one file changes and no connection sees a mismatched certificate and key.
+        if (X509.publicKey(content(PkiFile.NODE_KEY)).isEmpty()) {
+            put(PkiFile.NODE_KEY, "there is no usable key", X509.newKey());
+        }
+        // etcd would treat a common name as a user name. Certificates of format 1 keep theirs, which operators may
+        // check.
+        Optional<String> commonName =
+                authority.format() == Authority.Format.SINGLE ? Optional.of(address) : Optional.empty();
+        Signer signer = new Signer(authority.members(), issuer.now());
+        put(PkiFile.NODE, reason.get(), signer.signNode(content(PkiFile.NODE_KEY), commonName, address, names));
+    }
+
+    private void renewAdministrator(Issuer issuer) throws IOException {
+        Authority authority = issuer.authority();
+        String own = content(PkiFile.CLIENT);
+        Optional<String> reason = Renewal.ofClient(X509.inspect(own, own, authority.clients()), issuer.now());
+        if (reason.isPresent()) {
+            put(
+                    PkiFile.CLIENT,
+                    reason.get(),
+                    issuer.credentials("root").identity().text());
+        }
+        reason = Renewal.ofTokens(authority, installed);
+        if (reason.isPresent()) {
+            put(PkiFile.TOKEN, reason.get(), issuer.tokens("root"));
+            put(
+                    PkiFile.TOKEN_KEY,
+                    FOLLOWS,
+                    authority.tokens().text()); // etcd also signs tokens, such as when leases expire.
+        }
+    }
+
+    private void put(PkiFile file, String reason, String content) throws IOException {
+        if (content.isEmpty()) {
+            throw new IOException("the new content for " + file.path() + " is empty; nothing was changed");
+        }
+        if (!content.equals(installed.content(file))) {
+            replacements.put(file, new Replacement(file, installed.has(file) ? reason : "it is missing", content));
+        }
+    }
+
+    private String content(PkiFile file) {
+        Replacement planned = replacements.get(file);
+        return planned == null ? installed.content(file) : planned.content();
+    }
+}

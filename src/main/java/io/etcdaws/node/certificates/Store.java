@@ -1,0 +1,142 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.files.LimitedFile;
+import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Machine;
+import io.etcdaws.rules.certificates.Storage;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+
+/** Reads and writes the sources of authorities and of clients' credentials. */
+final class Store {
+    /** A secret holds at most 64 KiB. */
+    private static final int MAX_BYTES = LimitedFile.MIB;
+
+    private final Machine machine;
+    private final Downloads downloads;
+    private final AwsSecrets aws;
+    private final Timing timing;
+
+    Store(Machine machine, Downloads downloads, Timing timing) {
+        this.machine = machine;
+        this.downloads = downloads;
+        this.aws = new AwsSecrets(downloads.aws());
+        this.timing = timing;
+    }
+
+    StoredValue read(TlsSource source) throws IOException {
+        Iterator<Duration> pauses = Storage.readPauses(source).iterator();
+        while (true) {
+            try {
+                return readOnce(source);
+            } catch (IOException | AwsFailure e) {
+                if (pauses.hasNext()) {
+                    timing.pause(pauses.next());
+                } else if (source.kind() == TlsSource.Kind.SECRET
+                        && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
+                    return unversioned(source, "");
+                } else {
+                    throw new IOException("cannot read " + source + "; nothing was changed: " + explain(e), e);
+                }
+            }
+        }
+    }
+
+    private StoredValue readOnce(TlsSource source) throws IOException {
+        return switch (source.kind()) {
+            case SECRET -> aws.getSecret(source);
+            case PARAMETER -> unversioned(source, aws.getParameter(source));
+            case BUCKET, SERVER -> unversioned(source, download(source));
+            case FILE -> unversioned(source, readFile(machine.path(absolute(source))));
+        };
+    }
+
+    private String download(TlsSource source) throws IOException {
+        Path file = Files.createTempFile("etcd-aws", ".pem"); // Only its owner can read it.
+        try {
+            downloads.fetch(source.text(), file);
+            return readFile(file);
+        } finally {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private static String readFile(Path file) throws IOException {
+        return new String(LimitedFile.readBytes(file, MAX_BYTES), StandardCharsets.UTF_8);
+    }
+
+    /** Replaces the value that was read. If another writer was first, its value stays. */
+    void write(StoredValue replaced, String content) throws IOException {
+        TlsSource source = replaced.source();
+        if (!source.isWritable()) {
+            throw new IOException(
+                    "cannot write " + source + ": only a file or a secret can be written; nothing was changed");
+        }
+        if (source.kind() == TlsSource.Kind.SECRET) {
+            writeSecret(replaced, content);
+        } else if (read(source).equals(replaced)) {
+            machine.put(absolute(source), content, Machine.Access.PRIVATE);
+        }
+    }
+
+    private void writeSecret(StoredValue replaced, String content) throws IOException {
+        Iterator<Duration> pauses = Storage.WRITE_PAUSES.iterator();
+        while (true) {
+            try {
+                aws.putSecret(replaced.source(), Storage.nextVersion(replaced), content);
+                return;
+            } catch (AwsFailure e) {
+                String code = AwsSecrets.errorCode(e);
+                if (Storage.hasLost(code)) {
+                    return;
+                }
+                if (!Storage.mayPass(code) || !pauses.hasNext()) {
+                    throw new IOException("cannot write " + replaced.source() + ": " + explain(e), e);
+                }
+                timing.pause(pauses.next());
+            }
+        }
+    }
+
+    /** Writes, and returns the value of the first writer. If AWS keeps answering with the replaced value, it returns that. */
+    StoredValue replace(StoredValue replaced, String content) throws IOException {
+        write(replaced, content);
+        for (Duration pause : Storage.WRITE_PAUSES) {
+            StoredValue found = read(replaced.source());
+            if (!Storage.isStale(found, replaced)) {
+                return found;
+            }
+            timing.pause(pause);
+        }
+        return read(replaced.source());
+    }
+
+    private static StoredValue unversioned(TlsSource source, String content) {
+        return new StoredValue(source, content, Optional.empty());
+    }
+
+    private static String absolute(TlsSource file) {
+        return Path.of(file.text()).toAbsolutePath().toString();
+    }
+
+    private static String explain(Exception failure) {
+        if (failure instanceof NoSuchFileException) {
+            return "it does not exist";
+        }
+        if (failure instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        // The message about a response that broke off may quote a key.
+        return String.valueOf(failure.getMessage()).replaceFirst("(?s)-----BEGIN.*", "");
+    }
+}

@@ -1,0 +1,41 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The options of {@code setup} about TLS.
+ *
+ * @param authority the source of {@code --tls-authority}
+ * @param client the source of {@code --tls-client}
+ * @param names of {@code --tls-name}
+ */
+public record TlsOptions(Optional<String> authority, Optional<String> client, List<String> names) {
+    private static final String AUTHORITY = "--tls-authority";
+    private static final String CLIENT = "--tls-client";
+    private static final String NAME = "--tls-name";
+
+    /** Those of the last run of {@code setup}. */
+    public static TlsOptions read(Machine machine) throws IOException {
+        StoredOptions stored = StoredOptions.read(machine)
+                .orElseThrow(() -> new IOException("etcd-aws setup has not run on this machine yet"));
+        for (String word : stored.words()) {
+            if (word.startsWith("--tls-") && !Set.of(AUTHORITY, CLIENT, NAME).contains(word)) {
+                throw new IOException(
+                        StoredOptions.FILE + " contains the unknown option " + word
+                                + ", which a later version of etcd-aws may have written. Install that version; nothing was changed");
+            }
+        }
+        return new TlsOptions(stored.value(AUTHORITY), stored.value(CLIENT), stored.values(NAME));
+    }
+
+    public TlsSource requireAuthority() throws IOException {
+        return new TlsSource(authority.orElseThrow(() -> new IOException(
+                "this machine was set up without " + AUTHORITY + ". Run this on a member; nothing was changed")));
+    }
+}

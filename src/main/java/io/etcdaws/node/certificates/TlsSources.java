@@ -1,0 +1,79 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.rules.certificates.Acceptance;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.ClientCredentials;
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.rules.certificates.Storage;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Reads authorities and clients' credentials, and refuses those that this node must not use. */
+final class TlsSources {
+    private static final Duration TIME_FOR_MEMBERS = Duration.ofMinutes(10);
+    private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    private final Store store;
+    private final Timing timing;
+
+    TlsSources(Store store, Timing timing) {
+        this.store = store;
+        this.timing = timing;
+    }
+
+    /** It is only empty if this node may fill it. */
+    StoredValue readAuthority(TlsSource source, Installed installed) throws IOException {
+        StoredValue found = store.read(source);
+        return Storage.mayFill(found, installed) ? found : accept(found, installed);
+    }
+
+    /** Stores a new authority. If several machines do so at the same time, all get that of the first one. */
+    StoredValue createAuthority(StoredValue empty, Installed installed) throws IOException {
+        StoredValue found =
+                store.replace(empty, Issuer.newAuthority(timing.now()).content());
+        if (found.isEmpty()) {
+            throw new IOException(
+                    empty.source() + " was written, but Secrets Manager still finds no value in it. Run this again");
+        }
+        return accept(found, installed);
+    }
+
+    private static StoredValue accept(StoredValue found, Installed installed) throws IOException {
+        String members = Authority.parse(found.content()).members().text();
+        Acceptance.Signers signers = new Acceptance.Signers(
+                X509.belongTogether(members, members), X509.shareKey(members, installed.content(PkiFile.CA)));
+        refuse(Acceptance.objection(found, signers, installed));
+        return found;
+    }
+
+    /** It is empty until a member has stored credentials. */
+    StoredValue readClient(TlsSource source) throws IOException {
+        StoredValue found = store.read(source);
+        refuse(ClientCredentials.objection(found));
+        return found;
+    }
+
+    StoredValue awaitClient(TlsSource source) throws IOException {
+        Instant deadline = timing.now().plus(TIME_FOR_MEMBERS);
+        while (timing.now().isBefore(deadline)) {
+            timing.pause(PAUSE);
+            StoredValue found = readClient(source);
+            if (!found.isEmpty()) {
+                return found;
+            }
+        }
+        throw new IOException(
+                "the members have not stored a client certificate in " + source + "; nothing was changed");
+    }
+
+    static void refuse(Optional<String> objection) throws IOException {
+        if (objection.isPresent()) {
+            throw new IOException(objection.get());
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.Processes;
+import io.etcdaws.node.Programs;
+import io.etcdaws.rules.certificates.PkiFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A node in a directory. Its programs are recorded, and not run. */
+public final class TestNode {
+    public static final Path RELEASED = Path.of("src/test/resources/released");
+    public static final String AUTHORITY = "/root/authority.pem";
+    public static final String CLIENT = "/root/client.pem";
+
+    public final FakeTiming timing = new FakeTiming();
+    public final List<String> calls = new ArrayList<>();
+    public final Machine machine;
+    public String address = "10.0.0.1";
+
+    /** The result of all programs but ip and chown. */
+    public Function<List<String>, Programs.Result> programs = command -> new Programs.Result(0, "", "");
+
+    public TestNode(Path root) {
+        machine = new Machine(root, (command, variables) -> {
+            calls.add(String.join(" ", command));
+            return switch (command.get(0)) {
+                case "ip" -> new Programs.Result(0, "192.0.2.1 dev eth0 src " + address + " uid 0", "");
+                case "chown" -> new Programs.Result(0, "", "");
+                default -> programs.apply(command);
+            };
+        });
+    }
+
+    /** Takes the files of a released node, a day after they were made. */
+    public void restore(String commit, String role) throws IOException {
+        Path stored = RELEASED.resolve(commit + "/node/" + role);
+        try (Stream<Path> files = Files.walk(stored)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                write("/" + stored.relativize(file), Files.readString(file));
+            }
+        }
+        write(AUTHORITY, released(commit, "authority.pem"));
+        write(CLIENT, released("fb450a68", "client.pem"));
+        write("/var/lib/etcd/member/wal", "");
+        timing.now = Instant.parse("2026-12-27T00:00:00Z");
+    }
+
+    public static String released(String commit, String name) throws IOException {
+        return Files.readString(RELEASED.resolve(commit + "/node/" + name));
+    }
+
+    public void write(String file, String content) throws IOException {
+        Files.createDirectories(machine.path(file).resolveSibling(""));
+        Files.writeString(machine.path(file), content);
+    }
+
+    public String read(String file) throws IOException {
+        return Files.readString(machine.path(file));
+    }
+
+    public Path path(PkiFile file) {
+        return machine.path(file.path());
+    }
+
+    /** The content of all files. */
+    public Map<Path, String> files() throws IOException {
+        Map<Path, String> all = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(machine.root())) {
+            for (Path file : files.toList()) {
+                all.put(file, Files.isDirectory(file) ? "" : Files.readString(file));
+            }
+        }
+        return all;
+    }
+
+    /** Returns what it prints, also if it fails. */
+    public static String openssl(Object... arguments) throws IOException {
+        List<String> command = Stream.concat(
+                        Stream.of("openssl"), Stream.of(arguments).map(String::valueOf))
+                .toList();
+        Programs.Result result = new Processes(Map.of()).run(command, Map.of());
+        return result.output() + result.errors();
+    }
+}
