@@ -33,6 +33,10 @@ public final class Commands {
                 new RestoreCommand(),
                 new DefragCommand(),
                 new RestartEtcdCommand(),
+                new EndpointsCommand(),
+                new IamPolicyCommand(),
+                new MetricsCommand(),
+                new AuditCommand(),
                 new SandboxCommand(),
                 new ManualCommand(),
                 new CompletionCommand());

@@ -1,0 +1,59 @@
+package io.etcdaws.node.reports;
+
+import io.etcdaws.aws.AwsClients;
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.aws.CloudWatchLogs;
+import io.etcdaws.model.Describe;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sends audit lines to log groups, and remembers the last one. A line may arrive twice, but none is skipped. */
+public final class AuditSender {
+    private static final String STREAM = "audit";
+
+    private final AwsClients aws;
+    private final List<String> logGroups;
+    private final SharedFile cursorFile;
+    private final Duration retryDelay;
+    private final PrintStream errors;
+    private @Nullable CloudWatchLogs logs;
+
+    public AuditSender(
+            AwsClients aws, List<String> logGroups, SharedFile cursorFile, Duration retryDelay, PrintStream errors) {
+        this.aws = aws;
+        this.logGroups = logGroups;
+        this.cursorFile = cursorFile;
+        this.retryDelay = retryDelay;
+        this.errors = errors;
+    }
+
+    /** Returns when every log group has answered. */
+    public void send(Journal.Line line) throws IOException, InterruptedException {
+        for (String group : logGroups) {
+            while (!tryToSend(group, line)) {
+                Thread.sleep(retryDelay.toMillis());
+            }
+        }
+        cursorFile.replace(line.cursor() + "\n");
+    }
+
+    private boolean tryToSend(String group, Journal.Line line) {
+        try {
+            if (logs == null) {
+                logs = new CloudWatchLogs(aws); // This reads the instance metadata, which may fail, too.
+            }
+            if (!logs.put(group, STREAM, line.time(), line.message())) {
+                errors.println("CloudWatch Logs has dropped the audit line of " + line.time() + " for " + group
+                        + ", because its time is too far from now. It is still in the journal");
+            }
+            return true;
+        } catch (AwsFailure e) {
+            errors.println("cannot send an audit line to " + group + " in CloudWatch Logs; trying again in "
+                    + Describe.duration(retryDelay) + ": " + e.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.etcdaws.node.reports;
+
+import io.etcdaws.config.Overrides;
+import io.etcdaws.config.Settings;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The variables of a unit that reports to CloudWatch. Empty variables count as not set. */
+public record UnitEnvironment(Map<String, String> variables) {
+    private static final Pattern WAY_TO_AWS = Pattern.compile(
+            "(?i:https?_proxy|no_proxy)|AWS_.*|ETCD_AWS_(AWS_CA_BUNDLE|METADATA_ENDPOINT|METADATA_ENDPOINT_MODE)");
+
+    public Optional<String> find(String name) {
+        return Optional.of(variables.getOrDefault(name, "").strip()).filter(value -> !value.isEmpty());
+    }
+
+    /** The file is the one from which the unit gets this variable. */
+    public String require(String name, String file) throws CommandFailed {
+        return find(name)
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.FAILED,
+                        name + " is not set. Set it to the value in " + file + ", which etcd-aws setup writes"));
+    }
+
+    /**
+     * Only the settings that say how to reach AWS. A mistake in any other one stops periodic mode, and must not also stop
+     * the report of that.
+     */
+    public Settings awsSettings() {
+        Map<String, String> used = new HashMap<>(variables);
+        used.keySet().removeIf(name -> !WAY_TO_AWS.matcher(name).matches());
+        return Settings.load(Overrides.observing(Optional.empty(), Optional.empty()), used);
+    }
+}

@@ -1,0 +1,29 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.ScriptedServer;
+import java.util.Properties;
+
+/** Points the AWS SDK of this process at a server that accepts every call, until it is closed. */
+final class FakeCloudWatch implements AutoCloseable {
+    final ScriptedServer server = ScriptedServer.start().otherwise(answer(200, ""));
+
+    private final Properties before = (Properties) System.getProperties().clone();
+
+    FakeCloudWatch(CommandLines commandLines) {
+        System.setProperty("aws.endpointUrl", server.url().toString());
+        System.setProperty("aws.accessKeyId", "test");
+        System.setProperty("aws.secretAccessKey", "test");
+        commandLines.environment.put("AWS_REGION", "eu-west-1");
+    }
+
+    static ScriptedServer.Answer answer(int status, String body) {
+        return ScriptedServer.http(
+                status, "application/x-amz-json-1.1", body, "x-amzn-RequestId: 1", "smithy-protocol: rpc-v2-cbor");
+    }
+
+    @Override
+    public void close() {
+        System.setProperties(before);
+        server.close();
+    }
+}
