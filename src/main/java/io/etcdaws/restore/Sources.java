@@ -7,6 +7,7 @@ import io.etcdaws.model.Instance;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.PeerUrl;
+import io.etcdaws.model.Shell;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -137,7 +138,7 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
             return;
         }
         String other = latest.filter(it -> it.kind() == Kind.STORED)
-                .map(it -> ". To restore older data, run: etcd-aws snapshot restore " + it.name())
+                .map(it -> ". To restore older data, run: etcd-aws snapshot restore " + Shell.quote(it.name()))
                 .orElse("");
         throw new CommandFailed(
                 ExitCode.REFUSED,
@@ -189,7 +190,8 @@ record Sources(Site site, EtcdTool tool, RestoredData data, Restore.Request requ
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
                     "user " + user + " cannot read " + file
-                            + ". If the file exists, run: etcd-aws snapshot restore --yes - <" + file);
+                            + ". If the file exists, run: etcd-aws snapshot restore --yes - <"
+                            + Shell.quote(file.toString()));
         }
         Kind kind = file.endsWith(RestoredData.DATABASE) ? Kind.DATABASE : Kind.SNAPSHOT;
         return onDisk(name, file, kind, Optional.empty(), revisionOf(file));

@@ -16,6 +16,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
+import io.etcdaws.model.Shell;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.maintenance.Defragmentation;
@@ -125,7 +126,7 @@ public final class Checkup {
                     group.name() + " has " + group.expected().size() + " of "
                             + Describe.count(group.desiredInstances(), "instance"),
                     "wait until AWS has launched the others. If it does not: aws autoscaling describe-scaling-activities"
-                            + " --auto-scaling-group-name " + group.name());
+                            + " --auto-scaling-group-name " + Shell.quote(group.name()));
         }
         facts.missingHooks().forEach(this::missingHook);
         end("group", group.name() + " has its lifecycle hooks, and all the instances that it should have");
@@ -151,7 +152,7 @@ public final class Checkup {
                                 ? ", so it does not wait until a new node is ready"
                                 : ", so instances are terminated before their members have left"),
                 "if all nodes run periodic mode: aws autoscaling put-lifecycle-hook --auto-scaling-group-name "
-                        + seen.group().name() + " --lifecycle-hook-name " + hook
+                        + Shell.quote(seen.group().name()) + " --lifecycle-hook-name " + Shell.quote(hook)
                         + " --lifecycle-transition autoscaling:EC2_INSTANCE_" + transition + " --heartbeat-timeout "
                         + (launching ? 1200 : 300));
     }

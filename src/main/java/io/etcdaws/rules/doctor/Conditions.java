@@ -19,6 +19,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.Shell;
 import io.etcdaws.model.Sighting;
 import io.etcdaws.rules.membership.Forming;
 import io.etcdaws.rules.membership.Removal;
@@ -236,7 +237,7 @@ public final class Conditions {
                     Kind.OUTSIDE_GROUP,
                     member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
                     "nothing, if it is in the warm pool. Otherwise: aws autoscaling attach-instances --auto-scaling-group-name "
-                            + group.name() + " --instance-ids " + instance.get()
+                            + Shell.quote(group.name()) + " --instance-ids " + instance.get()
                             + ". If it should leave the cluster: etcdctl member remove " + member.id());
         }
     }
@@ -292,7 +293,7 @@ public final class Conditions {
                             + String.join("", zones),
                     "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
                             + " --auto-scaling-group-name "
-                            + group.name()
+                            + Shell.quote(group.name())
                             + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET");
         }
     }
@@ -303,7 +304,7 @@ public final class Conditions {
             add(
                     Kind.EVEN_VOTERS,
                     voters + " voters tolerate no more failures than " + (voters - 1),
-                    "aws autoscaling set-desired-capacity --auto-scaling-group-name " + group.name()
+                    "aws autoscaling set-desired-capacity --auto-scaling-group-name " + Shell.quote(group.name())
                             + " --desired-capacity " + group.capacityForOneMore());
         }
     }

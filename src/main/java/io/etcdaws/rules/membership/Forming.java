@@ -15,6 +15,7 @@ import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
+import io.etcdaws.model.Shell;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.membership.Decision.Refuse;
 import io.etcdaws.rules.membership.Decision.Wait;
@@ -197,7 +198,7 @@ public record Forming(Observation observation, Policy policy) {
         }
         String repair =
                 "start a node that has the cluster's data, or restore a snapshot. To give up the data, run on one node:"
-                        + " etcd-aws --once --force-new-cluster " + cluster;
+                        + " etcd-aws --once --force-new-cluster " + Shell.quote(cluster);
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()

@@ -68,6 +68,12 @@ class ConditionsTest {
     }
 
     @Test
+    void aSuggestedCommandQuotesTheNameOfTheGroup() {
+        Scene scene = scene(A, B, "c voter, running outside 1h 9").groupName("etcd prod $(id)");
+        has(Kind.OUTSIDE_GROUP, "i-0000000c", "--auto-scaling-group-name 'etcd prod $(id)' --instance-ids", scene);
+    }
+
+    @Test
     void aMemberThatServesOutsideTheGroupIsReported() {
         Scene scene = scene(A, B, "c voter, running outside 1h 9");
         has(Kind.OUTSIDE_GROUP, "i-0000000c", "--auto-scaling-group-name etcd --instance-ids i-0000000c", scene);

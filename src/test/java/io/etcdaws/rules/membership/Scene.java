@@ -62,6 +62,7 @@ public final class Scene {
     private final Map<String, List<Member>> lists = new HashMap<>();
     private final Map<Address, String> peers = new TreeMap<>();
     private final Map<MemberId, Sighting> sightings = new HashMap<>();
+    private String groupName = "etcd";
     private Optional<Integer> desired = Optional.empty();
     private Optional<String> tag = Optional.empty();
     private Duration stableFor = Duration.ofMinutes(1);
@@ -306,6 +307,11 @@ public final class Scene {
                 role, joinAs, Duration.ofMinutes(1), givenUp, periodic ? Optional.of(times) : Optional.empty());
     }
 
+    public Scene groupName(String name) {
+        groupName = name;
+        return this;
+    }
+
     Decision decide() {
         return Decider.decide(observation(), policy());
     }
@@ -316,7 +322,7 @@ public final class Scene {
     }
 
     public Observation observation() {
-        Group group = new Group("etcd", desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
+        Group group = new Group(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
         Map<Address, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, Sighting> all = new HashMap<>();
