@@ -42,6 +42,7 @@
     <junit.version>5.14.5</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -311,6 +312,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <version>${jazzer.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- The generator runs in scripts/benchmark, so that this build does not check generated code. -->

@@ -66,13 +66,21 @@ record WriteAheadLog(List<Path> files) {
 
     private static Optional<Identity> identity(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            ByteBuffer head = ByteBuffer.wrap(in.readNBytes(HEAD)).order(ByteOrder.LITTLE_ENDIAN);
+            return identity(in.readNBytes(HEAD));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Empty if the start of the file is incomplete or damaged. */
+    static Optional<Identity> identity(byte[] start) {
+        try {
+            ByteBuffer head = ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN);
             long checksum = head.getLong();
             head.position(Math.toIntExact(Long.BYTES + length(checksum) + padding(checksum)));
             ByteBuffer record = slice(head, length(head.getLong()));
             return metadata(record).map(WriteAheadLog::ids);
-        } catch (IOException | RuntimeException e) {
-            // Incomplete or damaged, so the owner is unknown.
+        } catch (RuntimeException e) {
             return Optional.empty();
         }
     }

@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A PEM file as openssl and cfssl write it, with several blocks and comments. */
@@ -26,8 +27,7 @@ public record Pem(Path file, String text) {
     private record Block(String label, String body) {}
 
     // RFC 7468. Text between the blocks is skipped.
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*(.*?)\\s*-----END \\1-----", Pattern.DOTALL);
+    private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 ]+)-----");
 
     private static final byte[] VERSION_ZERO = HexFormat.of().parseHex("020100");
     private static final byte[] OID_RSA_AND_NULL = HexFormat.of().parseHex("06092a864886f70d0101010500");
@@ -170,14 +170,25 @@ public record Pem(Path file, String text) {
         }
     }
 
-    private List<Block> blocks() {
-        return BLOCK.matcher(text)
-                .results()
-                .map(it -> new Block(it.group(1), it.group(2)))
-                .toList();
+    /** A block without its first or last line is refused, because it was probably cut off by mistake. */
+    private List<Block> blocks() throws CredentialsException {
+        List<Block> blocks = new ArrayList<>();
+        Matcher boundary = BOUNDARY.matcher(text);
+        while (boundary.find()) {
+            String label = boundary.group(2);
+            int start = boundary.end();
+            if (!boundary.group(1).equals("BEGIN")
+                    || !boundary.find()
+                    || !boundary.group().equals("-----END " + label + "-----")) {
+                throw invalid("an incomplete block '" + label + "' at line "
+                        + text.substring(0, start).lines().count());
+            }
+            blocks.add(new Block(label, text.substring(start, boundary.start())));
+        }
+        return blocks;
     }
 
-    private CredentialsException missing(String what) {
+    private CredentialsException missing(String what) throws CredentialsException {
         List<String> labels = blocks().stream().map(Block::label).toList();
         return invalid("no PEM " + what + (labels.isEmpty() ? "" : ", only " + String.join(", ", labels)));
     }
