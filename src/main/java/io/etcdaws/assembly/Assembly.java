@@ -13,6 +13,7 @@ import io.etcdaws.etcd.ElapsedTime;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.MembershipChanger;
+import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
@@ -92,8 +93,8 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
                         NoticeWatcher.create(metadata, settings.watchInterval(), subscriber, new SplittableRandom()),
                 new Observer.Inputs(
                         context.spawn(GroupScanner.create(group, aws, clock, new SplittableRandom()), "group-scanner"),
-                        etcdClient,
-                        etcd.probeTimeout().multipliedBy(patience)),
+                        peer -> PeerProber.create(
+                                etcdClient, peer, etcd.probeTimeout().multipliedBy(patience))),
                 self -> MembershipChanger.create(
                         etcdClient, self.id() + " at " + self.address(), etcd.changeTimeout(), ElapsedTime.OF_MACHINE),
                 group.actions(),

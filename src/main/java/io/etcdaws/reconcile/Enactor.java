@@ -16,6 +16,17 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
+import io.etcdaws.reconcile.ActionEnded.ChangeCommandRan;
+import io.etcdaws.reconcile.ActionEnded.DataSetAside;
+import io.etcdaws.reconcile.ActionEnded.EtcdStopped;
+import io.etcdaws.reconcile.ActionEnded.GroupTagged;
+import io.etcdaws.reconcile.ActionEnded.HookCompleted;
+import io.etcdaws.reconcile.ActionEnded.HookExtended;
+import io.etcdaws.reconcile.ActionEnded.LeadershipTransferEnded;
+import io.etcdaws.reconcile.ActionEnded.MembershipChangeEnded;
+import io.etcdaws.reconcile.ActionEnded.PeersFileChecked;
+import io.etcdaws.reconcile.ActionEnded.PeersFileWritten;
+import io.etcdaws.reconcile.ActionEnded.StartAllowed;
 import io.etcdaws.reconcile.Reconciler.Command;
 import io.etcdaws.reconcile.Reconciler.Services;
 import io.etcdaws.rules.membership.Decision;
@@ -44,6 +55,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +73,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
     private final Rounds rounds;
     private final Pacing pacing;
     private final LifecycleHooks hooks;
+    private final Receive<Command> outcomes;
     private Optional<ActorRef<MembershipChanger.Command>> changer = Optional.empty();
     private Map<Address, Endpoint> probed = Map.of();
     private int refusals;
@@ -71,10 +85,32 @@ final class Enactor implements Visitor<Behavior<Command>> {
         this.rounds = rounds;
         this.pacing = pacing;
         this.hooks = hooks;
+        this.outcomes = receiveOutcomes();
+    }
+
+    private Receive<Command> receiveOutcomes() {
+        return ReceiveBuilder.<Command>create()
+                .onMessage(PeersFileWritten.class, this::onPeersFileWritten)
+                .onMessage(ChangeCommandRan.class, this::onChangeCommandRan)
+                .onMessage(StartAllowed.class, allowed -> rounds.endRun(allowed.result()))
+                .onMessage(DataSetAside.class, this::onDataSetAside)
+                .onMessage(EtcdStopped.class, this::onEtcdStopped)
+                .onMessage(PeersFileChecked.class, this::onPeersFileChecked)
+                .onMessage(MembershipChangeEnded.class, this::onMembershipChangeEnded)
+                .onMessage(LeadershipTransferEnded.class, this::onLeadershipTransferEnded)
+                .onMessage(GroupTagged.class, this::onGroupTagged)
+                .onMessage(HookExtended.class, hooks::onExtended)
+                .onMessage(HookCompleted.class, hooks::onCompleted)
+                .build();
+    }
+
+    Behavior<Command> onActionEnded(ActionEnded ended) throws Exception {
+        rounds.actionEnded();
+        return outcomes.receiveMessage(ended);
     }
 
     void startChanger(Node self) {
-        changer = Optional.of(run.mailbox().spawn(services.changer().apply(self), "membership-changer"));
+        changer = Optional.of(run.spawn(services.changer().apply(self), "membership-changer"));
     }
 
     Behavior<Command> carryOut(Decision decided, Map<Address, Endpoint> probedPeers) {
@@ -115,13 +151,18 @@ final class Enactor implements Visitor<Behavior<Command>> {
 
     private Behavior<Command> write(InitialCluster content) {
         rounds.setActivity("writing the peers file");
-        var replyTo = rounds.replyToAction(PeersFileWriter.Result.class, result -> switch (result.status()) {
+        var replyTo = rounds.replyToAction(PeersFileWriter.Result.class, PeersFileWritten::new);
+        services.writer().tell(new PeersFileWriter.Write(content, replyTo));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onPeersFileWritten(PeersFileWritten written) {
+        PeersFileWriter.Result result = written.result();
+        return switch (result.status()) {
             case WRITTEN -> runChangeCommand(result.message());
             case UNCHANGED -> onFileInPlace(result.message());
             case FAILED -> fail(ExitCode.PEERS_FILE, result.message());
-        });
-        services.writer().tell(new PeersFileWriter.Write(content, replyTo));
-        return Behaviors.same();
+        };
     }
 
     /** One-shot mode waits for the operator's command. In periodic mode, it runs in parallel with the rounds. */
@@ -131,15 +172,17 @@ final class Enactor implements Visitor<Behavior<Command>> {
         }
         log.info("{}; running peers-file.on-change", written);
         rounds.setActivity("running peers-file.on-change");
-        var replyTo = rounds.replyToAction(ChangeCommand.Result.class, result -> {
-            run.narrator().logCommandResult(result);
-            if (!run.isPeriodic()) {
-                return allowStart(written);
-            }
-            return rounds.isFinishing() ? rounds.finish() : Behaviors.same();
-        });
+        var replyTo = rounds.replyToAction(ChangeCommand.Result.class, result -> new ChangeCommandRan(written, result));
         services.changeCommand().get().tell(new ChangeCommandRunner.Execute(replyTo));
         return run.isPeriodic() ? onFileInPlace(written) : Behaviors.same();
+    }
+
+    private Behavior<Command> onChangeCommandRan(ChangeCommandRan ran) {
+        run.narrator().logCommandResult(ran.result());
+        if (!run.isPeriodic()) {
+            return allowStart(ran.written());
+        }
+        return rounds.isFinishing() ? rounds.finish() : Behaviors.same();
     }
 
     private Behavior<Command> onFileInPlace(String result) {
@@ -170,7 +213,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
             services.files().allowStart();
             return result;
         });
-        return rounds.awaitAction(allowed, rounds::endRun, failure -> rounds.endRun(result));
+        return rounds.awaitAction(allowed, ended -> new StartAllowed(result));
     }
 
     private void claimData() {
@@ -182,33 +225,48 @@ final class Enactor implements Visitor<Behavior<Command>> {
     @Override
     public Behavior<Command> on(SetAside aside) {
         rounds.setActivity("setting the old data on this node aside");
-        return rounds.awaitAction(
-                run.onDisk(services.files()::setAside),
-                where -> {
-                    log.warn("moved the old data of this node to {}; delete it when you no longer need it", where);
-                    return rounds.continueAfter(Duration.ZERO, "old data set aside");
-                },
-                why -> fail(ExitCode.PEERS_FILE, "cannot set the old data on this node aside: " + why.getMessage()));
+        return rounds.awaitAction(run.onDisk(services.files()::setAside), DataSetAside::new);
+    }
+
+    private Behavior<Command> onDataSetAside(DataSetAside aside) {
+        return aside.path()
+                .fold(
+                        where -> {
+                            log.warn(
+                                    "moved the old data of this node to {}; delete it when you no longer need it",
+                                    where);
+                            return rounds.continueAfter(Duration.ZERO, "old data set aside");
+                        },
+                        why -> fail(
+                                ExitCode.PEERS_FILE,
+                                "cannot set the old data on this node aside: " + why.getMessage()));
     }
 
     @Override
     public Behavior<Command> on(StopEtcd stop) {
-        String byHand = "; run: systemctl restart etcd";
         rounds.setActivity("stopping the etcd on this node");
-        return rounds.awaitAction(
-                run.onDisk(() -> {
-                    // Shortly after a start, the next one asks the peers first, and learns what is wrong with the data.
-                    services.files().allowStart();
-                    return services.files().endEtcd();
-                }),
-                stopped -> {
-                    if (!stopped) {
-                        return fail(ExitCode.REFUSED, "cannot find the process of the etcd on this node" + byHand);
-                    }
-                    log.warn("stopped the etcd on this node; its next start decides about its data");
-                    return rounds.continueAfter(pacing.afterConflict(false), "etcd stopped");
-                },
-                why -> fail(ExitCode.REFUSED, "cannot stop the etcd on this node: " + why.getMessage() + byHand));
+        CompletionStage<Boolean> stopped = run.onDisk(() -> {
+            // Shortly after a start, the next one asks the peers first, and learns what is wrong with the data.
+            services.files().allowStart();
+            return services.files().endEtcd();
+        });
+        return rounds.awaitAction(stopped, EtcdStopped::new);
+    }
+
+    private Behavior<Command> onEtcdStopped(EtcdStopped etcd) {
+        String byHand = "; run: systemctl restart etcd";
+        return etcd.stopped()
+                .fold(
+                        stopped -> {
+                            if (!stopped) {
+                                return fail(
+                                        ExitCode.REFUSED, "cannot find the process of the etcd on this node" + byHand);
+                            }
+                            log.warn("stopped the etcd on this node; its next start decides about its data");
+                            return rounds.continueAfter(pacing.afterConflict(false), "etcd stopped");
+                        },
+                        why -> fail(
+                                ExitCode.REFUSED, "cannot stop the etcd on this node: " + why.getMessage() + byHand));
     }
 
     // Members.
@@ -223,26 +281,34 @@ final class Enactor implements Visitor<Behavior<Command>> {
         if (change.reason().rule().isLeaving()) {
             return apply(change);
         }
-        var replyTo = rounds.replyToAction(PeersFileWriter.Result.class, result -> switch (result.status()) {
-            case WRITTEN, UNCHANGED -> apply(change);
-            case FAILED -> fail(ExitCode.PEERS_FILE, result.message());
-        });
+        var replyTo =
+                rounds.replyToAction(PeersFileWriter.Result.class, result -> new PeersFileChecked(change, result));
         services.writer().tell(new PeersFileWriter.CheckWritable(replyTo));
         return Behaviors.same();
     }
 
+    private Behavior<Command> onPeersFileChecked(PeersFileChecked checked) {
+        return switch (checked.result().status()) {
+            case WRITTEN, UNCHANGED -> apply(checked.change());
+            case FAILED -> fail(ExitCode.PEERS_FILE, checked.result().message());
+        };
+    }
+
     private Behavior<Command> apply(ChangeMembership change) {
-        var replyTo = rounds.replyToAction(ChangeOutcome.class, outcome -> {
-            if (wasTried(outcome)) {
-                Audit audit = new Audit(services.clock().toWallClock(run.now()), seen().self(), change, outcome);
-                AUDIT.info("audit {}", audit.toJson());
-                services.listener().onChangeTried(audit);
-            }
-            return onOutcome(outcome);
-        });
+        var replyTo = rounds.replyToAction(ChangeOutcome.class, outcome -> new MembershipChangeEnded(change, outcome));
         List<Endpoint> via = healthyVoters(change.basis());
         changer.orElseThrow().tell(new MembershipChanger.Apply(change.change(), change.basis(), via, replyTo));
         return Behaviors.same();
+    }
+
+    private Behavior<Command> onMembershipChangeEnded(MembershipChangeEnded ended) {
+        ChangeOutcome outcome = ended.outcome();
+        if (wasTried(outcome)) {
+            Audit audit = new Audit(services.clock().toWallClock(run.now()), seen().self(), ended.change(), outcome);
+            AUDIT.info("audit {}", audit.toJson());
+            services.listener().onChangeTried(audit);
+        }
+        return onOutcome(outcome);
     }
 
     private static boolean wasTried(ChangeOutcome outcome) {
@@ -255,14 +321,16 @@ final class Enactor implements Visitor<Behavior<Command>> {
     @Override
     public Behavior<Command> on(TransferLeadership move) {
         rounds.setActivity("transferring the leadership to " + move.to());
-        var replyTo = rounds.replyToAction(ChangeOutcome.class, outcome -> {
-            run.situation().transferred |= outcome instanceof ChangeOutcome.Changed;
-            return onOutcome(outcome);
-        });
+        var replyTo = rounds.replyToAction(ChangeOutcome.class, LeadershipTransferEnded::new);
         // Only the leader's node decides this, and the leader is the first healthy voter.
         Endpoint leader = healthyVoters(move.basis()).get(0);
         changer.orElseThrow().tell(new MembershipChanger.TransferLeadership(move.to(), move.basis(), leader, replyTo));
         return Behaviors.same();
+    }
+
+    private Behavior<Command> onLeadershipTransferEnded(LeadershipTransferEnded ended) {
+        run.situation().transferred |= ended.outcome() instanceof ChangeOutcome.Changed;
+        return onOutcome(ended.outcome());
     }
 
     /** The client URLs of the healthy voters, the leader first. */
@@ -318,13 +386,18 @@ final class Enactor implements Visitor<Behavior<Command>> {
         String tag = write.tag().toString();
         return rounds.awaitAction(
                 services.group().record(seen().self(), seen().group().name(), tag),
-                done -> {
-                    log.info("{}", done);
-                    run.situation().tagRefusal = Optional.empty();
-                    tagFailures = 0;
-                    return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), done);
-                },
-                failure -> onNotTagged(write, AwsFailure.unwrap(failure)));
+                done -> new GroupTagged(write, done));
+    }
+
+    private Behavior<Command> onGroupTagged(GroupTagged tagged) {
+        return tagged.done().fold(this::onTagged, failure -> onNotTagged(tagged.write(), AwsFailure.unwrap(failure)));
+    }
+
+    private Behavior<Command> onTagged(String done) {
+        log.info("{}", done);
+        run.situation().tagRefusal = Optional.empty();
+        tagFailures = 0;
+        return rounds.continueAfter(pacing.afterGroupAction(run.situation().settled), done);
     }
 
     private Behavior<Command> onNotTagged(WriteTag write, AwsFailure why) {

@@ -5,6 +5,7 @@ import io.etcdaws.model.LastSnapshot.Attempt;
 import io.etcdaws.model.LastSnapshot.Cause;
 import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.Reconciler.Command;
+import io.etcdaws.reconcile.Reconciler.LastSnapshotEnded;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -47,11 +48,11 @@ public final class LastSnapshots {
         if (lastFailure().isEmpty()) {
             log.info("saving a last snapshot, because {}", cause);
         }
-        run.mailbox()
-                .await(
-                        run.services().snapshots().orElseThrow().save(seen),
-                        saved -> onSaved(cause, saved),
-                        failure -> onFailed(cause, failure));
+        run.await(run.services().snapshots().orElseThrow().save(seen), saved -> new LastSnapshotEnded(cause, saved));
+    }
+
+    Behavior<Command> onEnded(LastSnapshotEnded ended) {
+        return ended.saved().fold(saved -> onSaved(ended.cause(), saved), failure -> onFailed(ended.cause(), failure));
     }
 
     private Behavior<Command> onSaved(Cause cause, String saved) {

@@ -8,14 +8,17 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Transition;
+import io.etcdaws.reconcile.ActionEnded.HookCompleted;
+import io.etcdaws.reconcile.ActionEnded.HookExtended;
 import io.etcdaws.reconcile.Reconciler.Command;
-import io.etcdaws.reconcile.Reconciler.Then;
+import io.etcdaws.reconcile.Reconciler.HeartbeatDue;
+import io.etcdaws.reconcile.Reconciler.NoticesRead;
+import io.etcdaws.reconcile.Reconciler.TerminateHookChecked;
 import io.etcdaws.rules.membership.Decision.HoldLifecycle;
 import io.etcdaws.rules.membership.TerminateHook;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -44,7 +47,6 @@ final class LifecycleHooks {
     private final GroupActions actions;
     private Instant extendedAt = Instant.MIN;
     private Instant completeAgainAt = Instant.MAX;
-    private boolean noticesRead;
     private boolean askedForHook;
 
     LifecycleHooks(Run run, Rounds rounds, Pacing pacing) {
@@ -55,15 +57,15 @@ final class LifecycleHooks {
         this.actions = run.services().group();
     }
 
-    Behavior<Command> watchNotices(Node self, Supplier<Behavior<Command>> afterFirstReading) {
-        ActorRef<NoticeWatcher.Event> subscriber = run.mailbox().replyTo(NoticeWatcher.Event.class, event -> {
-            onNotice(self, event.fold(NoticeWatcher.Noticed::notice, this::keepLastNotice));
-            boolean first = !noticesRead;
-            noticesRead = true;
-            return first ? afterFirstReading.get() : Behaviors.same();
-        });
-        run.mailbox().spawn(run.services().notices().apply(subscriber), "notice-watcher");
+    Behavior<Command> watchNotices() {
+        ActorRef<NoticeWatcher.Event> subscriber =
+                run.context().messageAdapter(NoticeWatcher.Event.class, NoticesRead::new);
+        run.spawn(run.services().notices().apply(subscriber), "notice-watcher");
         return Behaviors.same();
+    }
+
+    void onNoticesRead(Node self, NoticeWatcher.Event event) {
+        onNotice(self, event.fold(NoticeWatcher.Noticed::notice, this::keepLastNotice));
     }
 
     private Optional<Notice> keepLastNotice(NoticeWatcher.NoticesUnknown unknown) {
@@ -86,12 +88,13 @@ final class LifecycleHooks {
 
     private void startHeartbeats(Node self) {
         if (run.isPeriodic()) {
-            Then heartbeat = new Then(() -> {
-                situation.group.ifPresent(group -> extendIfOverdue(self, group));
-                return Behaviors.same();
-            });
-            run.mailbox().timers().startTimerWithFixedDelay(HEARTBEAT, heartbeat, BETWEEN_HEARTBEATS);
+            run.timers().startTimerWithFixedDelay(HEARTBEAT, new HeartbeatDue(self), BETWEEN_HEARTBEATS);
         }
+    }
+
+    Behavior<Command> onHeartbeatDue(HeartbeatDue due) {
+        situation.group.ifPresent(group -> extendIfOverdue(due.self(), group));
+        return Behaviors.same();
     }
 
     /** Keeps the terminate hook from expiring while rounds fail, hang, or do something else. */
@@ -119,24 +122,38 @@ final class LifecycleHooks {
         rounds.setActivity("extending the lifecycle action");
         return rounds.awaitAction(
                 actions.hold(seen.self(), seen.group().name(), hold.transition()),
-                done -> {
-                    extendedAt = run.now();
-                    return rounds.waitFor(hold.waitingFor());
-                },
-                failure -> rounds.fail(RunResult.of(AwsFailure.unwrap(failure))));
+                done -> new HookExtended(hold, done));
+    }
+
+    Behavior<Command> onExtended(HookExtended extended) {
+        return extended.done()
+                .fold(
+                        done -> {
+                            extendedAt = run.now();
+                            return rounds.waitFor(extended.hold().waitingFor());
+                        },
+                        failure -> rounds.fail(RunResult.of(AwsFailure.unwrap(failure))));
     }
 
     Behavior<Command> complete(Transition transition, Observation seen) {
         rounds.setActivity("completing the lifecycle action");
         return rounds.awaitAction(
                 actions.complete(seen.self(), seen.group().name(), transition),
-                done -> {
-                    // Also if no hook of this program waits: other hooks are not ours to complete.
-                    markHandled(transition);
-                    log.info("{}", done);
-                    return rounds.continueAfter(pacing.afterGroupAction(situation.settled), done);
-                },
-                failure -> onNotCompleted(transition, AwsFailure.unwrap(failure)));
+                done -> new HookCompleted(transition, done));
+    }
+
+    Behavior<Command> onCompleted(HookCompleted completed) {
+        Transition transition = completed.transition();
+        return completed
+                .done()
+                .fold(
+                        done -> {
+                            // Also if no hook of this program waits: other hooks are not ours to complete.
+                            markHandled(transition);
+                            log.info("{}", done);
+                            return rounds.continueAfter(pacing.afterGroupAction(situation.settled), done);
+                        },
+                        failure -> onNotCompleted(transition, AwsFailure.unwrap(failure)));
     }
 
     private Behavior<Command> onNotCompleted(Transition transition, AwsFailure why) {
@@ -165,7 +182,7 @@ final class LifecycleHooks {
         askedForHook &= situation.hooks.state().equals(seen.lifecycle());
         situation.hooks = seen.hooks();
         // No notice announces that the root volume is replaced.
-        if (seen.waitsAt(Transition.TERMINATING) && !run.mailbox().timers().isTimerActive(HEARTBEAT)) {
+        if (seen.waitsAt(Transition.TERMINATING) && !run.timers().isTimerActive(HEARTBEAT)) {
             startHeartbeats(seen.self());
         }
         if (run.isPeriodic()
@@ -178,24 +195,30 @@ final class LifecycleHooks {
     /** Without the hook, a member must leave while its connections are drained. Until AWS has answered, the configuration is believed. */
     private void askForTerminateHook(Observation seen) {
         askedForHook = true;
-        run.mailbox()
-                .await(
-                        actions.hasTerminateHook(seen.self(), seen.group().name()),
-                        present -> {
-                            if (!present && situation.hooks.state().equals(seen.lifecycle())) {
-                                log.warn(
-                                        "group {} has no terminate hook of etcd-aws, so this node cannot delay its termination",
-                                        seen.group().name());
-                                situation.hooks = situation.hooks.withoutTerminateHook();
-                                rounds.skipPause();
-                            }
-                            return Behaviors.same();
-                        },
-                        failure -> {
-                            AwsFailure why = AwsFailure.unwrap(failure);
-                            askedForHook = !why.retryable();
-                            log.warn("assuming that the group has its terminate hook: {}", why.getMessage());
-                            return Behaviors.same();
-                        });
+        run.await(
+                actions.hasTerminateHook(seen.self(), seen.group().name()),
+                present -> new TerminateHookChecked(seen, present));
+    }
+
+    Behavior<Command> onTerminateHookChecked(TerminateHookChecked checked) {
+        return checked.present().fold(present -> onHookKnown(checked.seen(), present), this::onHookUnknown);
+    }
+
+    private Behavior<Command> onHookKnown(Observation seen, boolean present) {
+        if (!present && situation.hooks.state().equals(seen.lifecycle())) {
+            log.warn(
+                    "group {} has no terminate hook of etcd-aws, so this node cannot delay its termination",
+                    seen.group().name());
+            situation.hooks = situation.hooks.withoutTerminateHook();
+            rounds.skipPause();
+        }
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onHookUnknown(Throwable failure) {
+        AwsFailure why = AwsFailure.unwrap(failure);
+        askedForHook = !why.retryable();
+        log.warn("assuming that the group has its terminate hook: {}", why.getMessage());
+        return Behaviors.same();
     }
 }

@@ -101,8 +101,9 @@ final class ObservationDraft {
                 .toList();
     }
 
-    boolean isProbed(Address address) {
-        return peers.containsKey(address);
+    /** Whether this peer was asked, and has no state yet. */
+    boolean awaits(Endpoint peer) {
+        return peer.equals(asked.get(peer.address())) && !peers.containsKey(peer.address());
     }
 
     /** Returns the members in its list that were not probed yet. */

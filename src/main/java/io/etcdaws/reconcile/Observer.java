@@ -7,112 +7,126 @@ import io.etcdaws.aws.GroupScanner.LookUp;
 import io.etcdaws.aws.GroupScanner.LookUpReply;
 import io.etcdaws.aws.GroupScanner.Scan;
 import io.etcdaws.aws.GroupScanner.ScanReply;
-import io.etcdaws.etcd.EtcdClient;
+import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Silent;
-import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.reconcile.ObservationDraft.LookUps;
 import io.etcdaws.reconcile.Reconciler.Command;
+import io.etcdaws.reconcile.Reconciler.FilesRead;
+import io.etcdaws.reconcile.Reconciler.GroupScanned;
+import io.etcdaws.reconcile.Reconciler.InstancesLookedUp;
 import io.etcdaws.rules.membership.Recheck;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fills one round's draft: reads the group, probes all peers at once, and looks up missing instances in EC2. */
+/** Makes one observation: reads the group, probes all peers at once, looks up missing instances in EC2, and reads the files. */
 public final class Observer {
     private static final Logger log = LoggerFactory.getLogger(Observer.class);
 
-    public record Inputs(ActorRef<GroupScanner.Command> groupScanner, EtcdClient etcd, Duration probeTimeout) {}
+    /**
+     * The actors that observe.
+     *
+     * @param prober makes the actor that probes a peer
+     */
+    public record Inputs(
+            ActorRef<GroupScanner.Command> groupScanner, Function<Endpoint, Behavior<PeerProber.Command>> prober) {}
 
     private final Run run;
-    private final Mailbox mailbox;
-    private final Inputs sources;
+    private final Probers probers;
+    private final long id;
     private final ObservationDraft draft;
     private final Recheck recheck;
-    private final Supplier<Behavior<Command>> done;
-    private final Handler<AwsFailure> failed;
+    private Optional<AwsFailure> withoutAws = Optional.empty();
 
-    Observer(
-            Run run,
-            ObservationDraft draft,
-            Recheck recheck,
-            Supplier<Behavior<Command>> done,
-            Handler<AwsFailure> failed) {
+    /** The id tells the probes of this observation from those of earlier ones. */
+    Observer(Run run, Probers probers, long id, ObservationDraft draft, Recheck recheck) {
         this.run = run;
-        this.mailbox = run.mailbox();
-        this.sources = run.services().observing();
+        this.probers = probers;
+        this.id = id;
         this.draft = draft;
         this.recheck = recheck;
-        this.done = done;
-        this.failed = failed;
+    }
+
+    ObservationDraft draft() {
+        return draft;
+    }
+
+    /** Why this observation uses the group as it was seen last, if it does. */
+    Optional<AwsFailure> withoutAws() {
+        return withoutAws;
     }
 
     Behavior<Command> start(Depth depth) {
-        Handler<ScanReply> answered = reply -> reply.fold(
-                scanned -> probe(draft.scanned(scanned.group(), scanned.at())), scan -> failed.apply(scan.failure()));
-        sources.groupScanner().tell(new Scan(draft.self(), depth, mailbox.replyTo(ScanReply.class, answered)));
+        var replyTo = run.context().messageAdapter(ScanReply.class, GroupScanned::new);
+        run.services().observing().groupScanner().tell(new Scan(draft.self(), depth, replyTo));
         return Behaviors.same();
     }
 
-    Behavior<Command> startWithoutAws(Group last) {
+    Behavior<Command> startWithoutAws(Group last, AwsFailure failure) {
+        withoutAws = Optional.of(failure);
         return probe(draft.remembered(last));
     }
 
+    Behavior<Command> onScanned(GroupScanner.Scanned scanned) {
+        return probe(draft.scanned(scanned.group(), scanned.at()));
+    }
+
     private Behavior<Command> probe(List<Endpoint> peers) {
-        Duration timeout = sources.probeTimeout();
         for (Endpoint peer : peers) {
-            CompletionStage<PeerState> asked =
-                    CompletableFuture.completedStage(peer).thenCompose(this::ask);
-            mailbox.await(asked, state -> onProbed(peer, state), failure -> onProbeFailed(peer, failure));
-            // Starts after the client's own timeout, which gives a better answer, and ends the round if that one fails.
-            Silent silent = new Silent("no answer within " + timeout.toMillis() + " ms");
-            mailbox.schedule(peer, timeout, () -> onProbed(peer, silent));
+            boolean brief = recheck.isStatusEnough(peer.address(), draft.self(), draft.group());
+            probers.probe(peer, id, brief ? PeerProber.Depth.STATUS : PeerProber.Depth.FULL);
         }
-        return draft.allProbed() ? lookUp() : Behaviors.same();
+        if (!draft.allProbed()) {
+            return Behaviors.same();
+        }
+        probers.stopAllExcept(draft.asked().values());
+        return lookUp();
     }
 
-    private CompletionStage<PeerState> ask(Endpoint peer) {
-        return recheck.lastStateOf(peer.address(), draft.self(), draft.group())
-                .map(before -> sources.etcd().recheck(peer, before, sources.probeTimeout()))
-                .orElseGet(() -> sources.etcd().probe(peer, sources.probeTimeout()));
-    }
-
-    private Behavior<Command> onProbed(Endpoint peer, PeerState state) {
-        if (draft.isProbed(peer.address())) {
-            return Behaviors.same(); // It has answered too late.
-        }
-        mailbox.cancel(peer);
-        return probe(draft.probed(peer.address(), state));
+    Behavior<Command> onProbed(PeerProber.Result result) {
+        return result.id() == id ? record(result.peer(), result.state()) : Behaviors.same();
     }
 
     /** A bug. The peer must not count as absent. */
-    private Behavior<Command> onProbeFailed(Endpoint peer, Throwable failure) {
-        log.error("unexpected error while probing {}", peer, failure);
-        return onProbed(peer, new Silent("unexpected error: " + failure));
+    Behavior<Command> onProberStopped(Endpoint peer) {
+        log.error("the prober of {} stopped unexpectedly; the next round starts a new one", peer);
+        probers.forget(peer);
+        return record(peer, new Silent("unexpected error: its prober stopped"));
+    }
+
+    /** Also probes the members that only this peer's list names. */
+    private Behavior<Command> record(Endpoint peer, PeerState state) {
+        return draft.awaits(peer) ? probe(draft.probed(peer.address(), state)) : Behaviors.same();
     }
 
     private Behavior<Command> lookUp() {
         LookUps needed = draft.lookUpsNeeded(run.now());
         if (needed.isEmpty()) {
-            return done.get();
+            return readFiles();
         }
-        var replyTo = mailbox.replyTo(
-                LookUpReply.class, reply -> reply.fold(this::onLookedUp, lookUp -> failed.apply(lookUp.failure())));
-        sources.groupScanner().tell(new LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
+        var replyTo = run.context().messageAdapter(LookUpReply.class, InstancesLookedUp::new);
+        run.services()
+                .observing()
+                .groupScanner()
+                .tell(new LookUp(draft.self(), needed.ids(), needed.addresses(), replyTo));
         return Behaviors.same();
     }
 
-    private Behavior<Command> onLookedUp(GroupScanner.LookedUp reply) {
+    Behavior<Command> onLookedUp(GroupScanner.LookedUp reply) {
         draft.lookedUp(reply.found(), reply.at());
-        return done.get();
+        return readFiles();
+    }
+
+    /** Comes last: an empty data directory only counts as lost if it was empty after the members listed this node as started. */
+    private Behavior<Command> readFiles() {
+        return run.await(run.onDisk(run.services().files()::read), FilesRead::new);
     }
 }

@@ -3,20 +3,23 @@ package io.etcdaws.reconcile;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.AwsFailure.Kind;
 import io.etcdaws.aws.GroupActions;
+import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.MembershipChanger;
+import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.PeersFileWriter;
-import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.rules.membership.Decider;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Decision.Until;
@@ -24,16 +27,16 @@ import io.etcdaws.rules.membership.Decision.Wait;
 import io.etcdaws.rules.membership.Recheck;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -48,13 +51,66 @@ import org.slf4j.LoggerFactory;
 public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
 
-    public sealed interface Command {}
+    public sealed interface Command
+            permits Finish,
+                    TimedOut,
+                    DiskInspected,
+                    BriefMetadataRead,
+                    BriefScanEnded,
+                    MetadataRead,
+                    NoticesRead,
+                    RoundDue,
+                    LockTried,
+                    GroupScanned,
+                    PeerProbed,
+                    ProberStopped,
+                    InstancesLookedUp,
+                    FilesRead,
+                    ActionEnded,
+                    HeartbeatDue,
+                    TerminateHookChecked,
+                    LastSnapshotEnded {}
 
     /** Stop as soon as no change is under way and the operator's command does not run. */
     public record Finish() implements Command {}
 
-    /** A reply, a result or a timer has arrived. The next step runs on this actor's thread. */
-    record Then(Supplier<Behavior<Command>> step) implements Command {}
+    /** One-shot mode has reached its time limit. */
+    record TimedOut() implements Command {}
+
+    /** The first look at the disk, which shows whether this node has data. */
+    record DiskInspected(Completion<LocalFiles.Contents> files) implements Command {}
+
+    /** This node, if the metadata has named it in time for a start with own data. */
+    record BriefMetadataRead(Optional<Node> self, Instant deadline) implements Command {}
+
+    /** The group, if AWS has described it in time for a start with own data. */
+    record BriefScanEnded(Node self, Optional<Group> group) implements Command {}
+
+    record MetadataRead(MetadataReader.Reply reply) implements Command {}
+
+    record NoticesRead(NoticeWatcher.Event event) implements Command {}
+
+    record RoundDue() implements Command {}
+
+    /** The local files at the start of a round; empty if another process has the lock. */
+    record LockTried(Completion<Optional<LocalFiles.Contents>> files) implements Command {}
+
+    record GroupScanned(GroupScanner.ScanReply reply) implements Command {}
+
+    record PeerProbed(PeerProber.Result result) implements Command {}
+
+    record ProberStopped(Endpoint peer) implements Command {}
+
+    record InstancesLookedUp(GroupScanner.LookUpReply reply) implements Command {}
+
+    /** The local files, which complete an observation. */
+    record FilesRead(Completion<LocalFiles.Contents> files) implements Command {}
+
+    record HeartbeatDue(Node self) implements Command {}
+
+    record TerminateHookChecked(Observation seen, Completion<Boolean> present) implements Command {}
+
+    record LastSnapshotEnded(LastSnapshot.Cause cause, Completion<String> saved) implements Command {}
 
     /**
      * The reconciler's collaborators.
@@ -90,23 +146,30 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private final LifecycleHooks hooks;
     private final LastSnapshots lastSnapshots;
     private final Enactor enactor;
+    private final OwnDataStart ownData;
+    private final Probers probers;
     private final Instant deadline;
 
     private Optional<Node> self = Optional.empty();
+    private boolean noticesRead;
+    private Optional<Observer> observer = Optional.empty();
+    private long observations;
     private Memory memory = Memory.blank();
     private Recheck recheck = Recheck.NONE;
     private Optional<Instant> groupMissingSince = Optional.empty();
 
     private Reconciler(Run run, CompletableFuture<RunResult> result) {
-        super(run.mailbox().context());
+        super(run.context());
         this.run = run;
         this.services = run.services();
         this.situation = run.situation();
         Pacing pacing = new Pacing(run.settings(), services.jitter(), run.now());
-        this.rounds = new Rounds(run, pacing, () -> self.isEmpty() ? readMetadata() : startRound(), result);
+        this.rounds = new Rounds(run, pacing, this::onRoundDue, result);
         this.hooks = new LifecycleHooks(run, rounds, pacing);
         this.lastSnapshots = new LastSnapshots(run, rounds);
         this.enactor = new Enactor(run, rounds, pacing, hooks);
+        this.ownData = new OwnDataStart(run);
+        this.probers = new Probers(run.context(), services.observing().prober());
         this.deadline = run.now().plus(run.settings().timeout());
     }
 
@@ -118,8 +181,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             context.watch(services.observing().groupScanner());
             context.watch(services.writer());
             services.changeCommand().ifPresent(context::watch);
-            Mailbox mailbox = new Mailbox(context, timers);
-            Run run = new Run(services, policy, settings, mailbox, new Narrator(settings.mode()), new Situation());
+            Run run = new Run(
+                    services, policy, settings, context, timers, new Narrator(settings.mode()), new Situation());
             Reconciler reconciler = new Reconciler(run, result);
             reconciler.begin();
             return reconciler;
@@ -128,9 +191,29 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     @Override
     public Receive<Command> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Then.class, this::onThen)
+        Receive<Command> receive = newReceiveBuilder()
+                // Before the first round. Own data starts after the first three.
+                .onMessage(DiskInspected.class, inspected -> withFiles(inspected.files(), this::onDiskInspected))
+                .onMessage(BriefMetadataRead.class, this::onBriefMetadataRead)
+                .onMessage(BriefScanEnded.class, this::onBriefScanEnded)
+                .onMessage(MetadataRead.class, read -> read.reply().fold(this::onIdentified, this::onUnidentified))
+                .onMessage(NoticesRead.class, this::onNoticesRead)
+                // A round, in its order: observe, decide, act.
+                .onMessage(RoundDue.class, due -> onRoundDue())
+                .onMessage(LockTried.class, tried -> withFiles(tried.files(), this::onLockTried))
+                .onMessage(GroupScanned.class, this::onGroupScanned)
+                .onMessage(PeerProbed.class, probed -> observer().onProbed(probed.result()))
+                .onMessage(ProberStopped.class, stopped -> observer().onProberStopped(stopped.peer()))
+                .onMessage(InstancesLookedUp.class, this::onInstancesLookedUp)
+                .onMessage(FilesRead.class, read -> withFiles(read.files(), this::decide))
+                .onMessage(ActionEnded.class, enactor::onActionEnded)
+                // Beside the rounds.
+                .onMessage(HeartbeatDue.class, hooks::onHeartbeatDue)
+                .onMessage(TerminateHookChecked.class, hooks::onTerminateHookChecked)
+                .onMessage(LastSnapshotEnded.class, lastSnapshots::onEnded)
+                // The end of the run.
                 .onMessage(Finish.class, finish -> rounds.finish())
+                .onMessage(TimedOut.class, timedOut -> onTimedOut())
                 .onSignal(
                         ChildFailed.class,
                         failed -> endWithBug(failed.getCause().toString()))
@@ -138,15 +221,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                         Terminated.class,
                         actor -> endWithBug(actor.getRef().path().name() + " stopped unexpectedly"))
                 .build();
-    }
-
-    private Behavior<Command> onThen(Then then) {
-        try {
-            return then.step().get();
-        } catch (RuntimeException e) {
-            log.error("unexpected error in a round", e);
-            return endWithBug(e.toString());
-        }
+        return new ReportingBugs(receive);
     }
 
     private Behavior<Command> endWithBug(String what) {
@@ -157,58 +232,92 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private void begin() {
         if (!run.isPeriodic()) {
-            Duration timeout = run.settings().timeout();
-            run.mailbox().schedule("timeout", timeout, () -> onTimeout(timeout));
+            run.timers().startSingleTimer(new TimedOut(), run.settings().timeout());
         }
         rounds.begin();
         if (mayStartWithOwnData()) {
             // Own data needs no certificates to start.
-            readFiles(services.files()::inspect, this::startWithOwnData);
+            run.await(run.onDisk(services.files()::inspect), DiskInspected::new);
         } else {
             readMetadata();
         }
     }
 
-    private Behavior<Command> onTimeout(Duration timeout) {
-        return self.isEmpty() ? rounds.endRun(RunResult.timedOutUnidentified(timeout)) : rounds.timeOut();
+    private Behavior<Command> onTimedOut() {
+        return self.isEmpty()
+                ? rounds.endRun(RunResult.timedOutUnidentified(run.settings().timeout()))
+                : rounds.timeOut();
     }
 
     private boolean mayStartWithOwnData() {
         return !situation.settled && !run.isPlan() && run.policy().role() == Role.MEMBER;
     }
 
-    private Behavior<Command> startWithOwnData(LocalFiles.Contents files) {
+    private Behavior<Command> onDiskInspected(LocalFiles.Contents files) {
         situation.files = Optional.of(files);
-        return files.dataDirectory().holdsData()
-                ? new OwnDataStart(run, enactor, files, this::readMetadata).askAwsFirst()
-                : readMetadata();
+        return files.dataDirectory().holdsData() ? ownData.askForIdentity() : readMetadata();
+    }
+
+    private Behavior<Command> onBriefMetadataRead(BriefMetadataRead read) {
+        return read.self().isPresent()
+                ? ownData.askForGroup(read.self().get(), read.deadline())
+                : startWithOwnDataOrAskPeers(Optional.empty());
+    }
+
+    private Behavior<Command> onBriefScanEnded(BriefScanEnded ended) {
+        situation.group = ended.group();
+        return startWithOwnDataOrAskPeers(Optional.of(ended.self()));
+    }
+
+    private Behavior<Command> startWithOwnDataOrAskPeers(Optional<Node> node) {
+        LocalFiles.Contents files = situation.files.orElseThrow();
+        return ownData.decide(node, files, files.etcdEndedEarly())
+                .map(decided -> enactor.carryOut(decided, Map.of()))
+                .orElseGet(this::readMetadata);
     }
 
     /** Without AWS, etcd can still start with its own data. */
     private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        return mayStartWithOwnData() && situation.files.isPresent()
-                ? new OwnDataStart(run, enactor, situation.files.get(), () -> rounds.fail(failure)).decide(self, false)
-                : rounds.fail(failure);
+        return situation
+                .files
+                .filter(files -> mayStartWithOwnData())
+                .flatMap(files -> ownData.decide(self, files, false))
+                .map(decided -> enactor.carryOut(decided, Map.of()))
+                .orElseGet(() -> rounds.fail(failure));
     }
 
     private Behavior<Command> readMetadata() {
-        Handler<MetadataReader.Reply> answered = reply -> reply.fold(
-                identified -> onIdentified(identified.node()),
-                failed -> startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message())));
-        services.metadata().tell(new MetadataReader.Read(run.mailbox().replyTo(MetadataReader.Reply.class, answered)));
-        return this;
+        var replyTo = getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new);
+        services.metadata().tell(new MetadataReader.Read(replyTo));
+        return Behaviors.same();
     }
 
-    private Behavior<Command> onIdentified(Node node) {
+    private Behavior<Command> onUnidentified(MetadataReader.MetadataFailed failed) {
+        return startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message()));
+    }
+
+    private Behavior<Command> onIdentified(MetadataReader.Identified identified) {
+        Node node = identified.node();
         log.info("this node is {} at {} in {}", node.id(), node.address(), node.zone());
         self = Optional.of(node);
         situation.instance = Optional.of(node.id());
         enactor.startChanger(node);
         // A member reads its notices first: a terminating node must not join.
-        return run.policy().role() == Role.PROXY ? startRound() : hooks.watchNotices(node, this::startRound);
+        return run.policy().role() == Role.PROXY ? startRound() : hooks.watchNotices();
+    }
+
+    private Behavior<Command> onNoticesRead(NoticesRead read) {
+        hooks.onNoticesRead(self.orElseThrow(), read.event());
+        boolean first = !noticesRead;
+        noticesRead = true;
+        return first ? startRound() : Behaviors.same();
     }
 
     // Observe.
+
+    private Behavior<Command> onRoundDue() {
+        return self.isEmpty() ? readMetadata() : startRound();
+    }
 
     private Behavior<Command> startRound() {
         rounds.setActivity("observing the group and its peers");
@@ -218,13 +327,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         rounds.begin();
         // Also loads the current certificates for the probes.
-        return readFiles(this::lockAndRead, files -> {
-            if (files.isEmpty()) {
-                return rounds.waitFor("another etcd-aws process on this machine");
-            }
-            situation.files = files;
-            return observe(Optional.empty());
-        });
+        return run.await(run.onDisk(this::lockAndRead), LockTried::new);
     }
 
     /** Locks the start of etcd against other etcd-aws processes on this machine. A plan changes nothing and needs no lock. */
@@ -233,8 +336,16 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return run.isPlan() || files.tryLock() ? Optional.of(files.read()) : Optional.empty();
     }
 
-    private <T> Behavior<Command> readFiles(Callable<T> read, Handler<T> done) {
-        return run.mailbox().await(run.onDisk(read), done, failure -> {
+    private Behavior<Command> onLockTried(Optional<LocalFiles.Contents> files) {
+        if (files.isEmpty()) {
+            return rounds.waitFor("another etcd-aws process on this machine");
+        }
+        situation.files = files;
+        return observe(Optional.empty());
+    }
+
+    private <T> Behavior<Command> withFiles(Completion<T> read, Function<T, Behavior<Command>> next) {
+        return read.fold(next, failure -> {
             if (failure instanceof LocalFiles.Unusable) {
                 return rounds.fail(new RunResult(ExitCode.CONFIGURATION, String.valueOf(failure.getMessage())));
             }
@@ -247,16 +358,24 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Behavior<Command> observe(Optional<AwsFailure> withoutAws) {
         Duration maxAge = run.settings().lookUpMaxAge();
         var draft = new ObservationDraft(self.orElseThrow(), run.policy(), services.endpoints(), maxAge, memory);
-        // Reads the files last: an empty data directory only counts as lost if it was empty after the members listed
-        // this node as started.
-        Supplier<Behavior<Command>> done =
-                () -> readFiles(services.files()::read, files -> decide(draft, files, withoutAws));
-        Observer observer = new Observer(run, draft, recheck, done, this::onAwsFailed);
+        observer = Optional.of(new Observer(run, probers, ++observations, draft, recheck));
         if (withoutAws.isPresent()) {
-            return observer.startWithoutAws(rounds.observation().orElseThrow().group());
+            return observer().startWithoutAws(rounds.observation().orElseThrow().group(), withoutAws.get());
         }
         // A cluster that needed no change is only checked briefly.
-        return observer.start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
+        return observer().start(rounds.isConverged() ? Depth.LIGHT : Depth.FULL);
+    }
+
+    private Observer observer() {
+        return observer.orElseThrow();
+    }
+
+    private Behavior<Command> onGroupScanned(GroupScanned scan) {
+        return scan.reply().fold(observer()::onScanned, failed -> onAwsFailed(failed.failure()));
+    }
+
+    private Behavior<Command> onInstancesLookedUp(InstancesLookedUp lookUp) {
+        return lookUp.reply().fold(observer()::onLookedUp, failed -> onAwsFailed(failed.failure()));
     }
 
     /** AWS's answers may be delayed, so a group must fail to list this instance for a while before that counts. */
@@ -283,8 +402,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     // Decide.
 
-    private Behavior<Command> decide(
-            ObservationDraft draft, LocalFiles.Contents files, Optional<AwsFailure> withoutAws) {
+    private Behavior<Command> decide(LocalFiles.Contents files) {
+        ObservationDraft draft = observer().draft();
+        Optional<AwsFailure> withoutAws = observer().withoutAws();
         if (rounds.isFinishing()) {
             return this;
         }
@@ -314,5 +434,29 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         Duration left = Duration.between(run.now(), deadline);
         run.narrator().logDecision(decided, run.now(), run.isPeriodic() ? Optional.empty() : Optional.of(left));
         return enactor.carryOut(decided, draft.asked());
+    }
+
+    /** Ends the run with the cause if a handler throws. Otherwise the operator would only learn that an actor has stopped. */
+    private final class ReportingBugs extends Receive<Command> {
+        private final Receive<Command> receive;
+
+        ReportingBugs(Receive<Command> receive) {
+            this.receive = receive;
+        }
+
+        @Override
+        public Behavior<Command> receiveMessage(Command message) throws Exception {
+            try {
+                return receive.receiveMessage(message);
+            } catch (RuntimeException e) {
+                log.error("unexpected error in a round", e);
+                return endWithBug(e.toString());
+            }
+        }
+
+        @Override
+        public Behavior<Command> receiveSignal(Signal signal) throws Exception {
+            return receive.receiveSignal(signal);
+        }
     }
 }

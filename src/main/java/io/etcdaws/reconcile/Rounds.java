@@ -2,8 +2,8 @@ package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
-import io.etcdaws.reconcile.Mailbox.Handler;
 import io.etcdaws.reconcile.Reconciler.Command;
+import io.etcdaws.reconcile.Reconciler.RoundDue;
 import io.etcdaws.rules.doctor.Conditions;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Rule;
@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -93,21 +94,19 @@ final class Rounds {
 
     // Actions, which a request to finish does not interrupt.
 
-    <T> Behavior<Command> awaitAction(CompletionStage<T> work, Handler<T> done, Handler<Throwable> failed) {
+    <T> Behavior<Command> awaitAction(CompletionStage<T> work, Function<Completion<T>, ActionEnded> message) {
         actionsUnderWay++;
-        return run.mailbox().await(work, afterAction(done), afterAction(failed));
+        return run.await(work, message);
     }
 
-    <T> ActorRef<T> replyToAction(Class<T> type, Handler<T> done) {
+    /** An address for the reply to an action. The latest function for a type wraps all replies of that type. */
+    <T> ActorRef<T> replyToAction(Class<T> type, Function<T, ActionEnded> message) {
         actionsUnderWay++;
-        return run.mailbox().replyTo(type, afterAction(done));
+        return run.context().messageAdapter(type, message::apply);
     }
 
-    private <T> Handler<T> afterAction(Handler<T> next) {
-        return result -> {
-            actionsUnderWay--;
-            return next.apply(result);
-        };
+    void actionEnded() {
+        actionsUnderWay--;
     }
 
     // The end of a round.
@@ -143,8 +142,8 @@ final class Rounds {
 
     /** Skips the pause before the next decision. A spot instance has only two minutes after its notice. */
     void skipPause() {
-        if (run.mailbox().cancel(TIMER)) {
-            run.mailbox().schedule(TIMER, Duration.ZERO, nextRound);
+        if (run.timers().isTimerActive(TIMER)) {
+            run.timers().startSingleTimer(TIMER, new RoundDue(), Duration.ZERO);
         } else {
             urgent = true;
         }
@@ -173,7 +172,7 @@ final class Rounds {
         if (pause.isZero()) {
             return nextRound.get();
         }
-        run.mailbox().schedule(TIMER, pause, nextRound);
+        run.timers().startSingleTimer(TIMER, new RoundDue(), pause);
         return Behaviors.same();
     }
 
@@ -191,7 +190,7 @@ final class Rounds {
     /** Ends the run as soon as no action is under way. */
     Behavior<Command> finish() {
         finishing = true;
-        run.mailbox().cancel(TIMER);
+        run.timers().cancel(TIMER);
         return actionsUnderWay > 0 ? Behaviors.same() : endRun(new RunResult(ExitCode.DONE, "stopped"));
     }
 

@@ -2,17 +2,26 @@ package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.reconcile.Reconciler.Command;
 import io.etcdaws.reconcile.Reconciler.Services;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /** What the parts of a {@link Reconciler} share. Only used on its thread. */
 record Run(
         Services services,
         Policy policy,
         ReconcileSettings settings,
-        Mailbox mailbox,
+        ActorContext<Command> context,
+        TimerScheduler<Command> timers,
         Narrator narrator,
         Situation situation) {
     boolean isPeriodic() {
@@ -25,6 +34,19 @@ record Run(
 
     Instant now() {
         return services.clock().instant();
+    }
+
+    /** Sends the reconciler a message when the work has ended. */
+    <T> Behavior<Command> await(CompletionStage<T> work, Function<Completion<T>, ? extends Command> message) {
+        context.pipeToSelf(work, (value, failure) -> message.apply(new Completion<>(value, failure)));
+        return Behaviors.same();
+    }
+
+    /** Watches the child, because a run would wait for a dead one until it times out. */
+    <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        ActorRef<T> child = context.spawn(behavior, name);
+        context.watch(child);
+        return child;
     }
 
     /** Works on the disk, on another thread. */

@@ -24,6 +24,7 @@ import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.MembershipChanger.Apply;
+import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Group;
@@ -47,6 +48,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 
@@ -90,6 +92,8 @@ abstract class ReconcilerFixture {
 
     ActorRef<NoticeWatcher.Event> notices = OneThread.KIT.system().deadLetters();
     final FakeFiles files = new FakeFiles();
+    Function<Endpoint, Behavior<PeerProber.Command>> probers =
+            peer -> PeerProber.create(etcd.client(), peer, PROBE_TIMEOUT);
     Function<Address, Endpoint> endpoints = Samples::endpoint;
 
     private final RoundListener listener = new RoundListener() {
@@ -131,7 +135,7 @@ abstract class ReconcilerFixture {
                     subscriber.tell(new NoticeWatcher.Noticed(Optional.empty()));
                     return Behaviors.empty();
                 },
-                new Observer.Inputs(aws.ref(), etcd.client(), PROBE_TIMEOUT),
+                new Observer.Inputs(aws.ref(), peer -> probers.apply(peer)),
                 self -> Behaviors.receiveMessage(message -> {
                     if (breakingChanger) {
                         throw new IllegalStateException("unforeseen");

@@ -9,6 +9,7 @@ import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ElapsedTime;
 import io.etcdaws.etcd.MembershipChanger;
+import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.PeersFileSettings;
@@ -119,8 +120,7 @@ final class Program {
                 subscriber -> NoticeWatcher.create(aws, Duration.ofSeconds(10), subscriber, random),
                 new Observer.Inputs(
                         context.spawn(GroupScanner.create(aws, AWS_SETTINGS, clock, random), "group-scanner"),
-                        etcd,
-                        PROBE_TIMEOUT),
+                        peer -> PeerProber.create(etcd, peer, PROBE_TIMEOUT)),
                 self -> MembershipChanger.create(
                         etcd,
                         self.id() + " at " + self.address(),

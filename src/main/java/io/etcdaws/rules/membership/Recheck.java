@@ -49,11 +49,9 @@ public record Recheck(Optional<Group> group, Map<Address, Serving> healthy) {
         return allowed ? new Recheck(Optional.of(seen.group()), healthy) : NONE;
     }
 
-    /** The last state of a peer, if its status is enough in this round. */
-    public Optional<Serving> lastStateOf(Address peer, Node self, Group now) {
-        return peer.equals(self.address()) || !appliesTo(now)
-                ? Optional.empty()
-                : Optional.ofNullable(healthy.get(peer));
+    /** Whether this round only needs to know that the status of a peer is unchanged. */
+    public boolean isStatusEnough(Address peer, Node self, Group now) {
+        return !peer.equals(self.address()) && appliesTo(now) && healthy.containsKey(peer);
     }
 
     /** Whether the round may act on its decision. Otherwise it must observe again, with full probes. */
