@@ -185,9 +185,7 @@ final class LifecycleHooks {
         if (seen.waitsAt(Transition.TERMINATING) && !run.timers().isTimerActive(HEARTBEAT)) {
             startHeartbeats(seen.self());
         }
-        if (run.isPeriodic()
-                && !askedForHook
-                && (seen.hooks().isTerminateHookAhead() || TerminateHook.isAwaited(seen))) {
+        if (run.isPeriodic() && !askedForHook && TerminateHook.needsConfirmation(seen)) {
             askForTerminateHook(seen);
         }
     }

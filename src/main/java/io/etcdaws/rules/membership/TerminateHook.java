@@ -51,13 +51,18 @@ public final class TerminateHook {
      * Whether this node counts on the hook, although it does not hold the instance yet. The group's answer may be much older than the
      * notice.
      */
-    public static boolean isAwaited(Observation seen) {
+    static boolean isAwaited(Observation seen) {
         boolean byGroup = seen.continuity()
                 .notice()
                 .filter(notice -> notice.isCertain() && notice.kind() != Notice.Kind.INTERRUPTED)
                 .isPresent();
         Hooks hooks = seen.hooks();
         return byGroup && (hooks.isTerminateHookAhead() || (seen.isExpected() && !hooks.terminateHookMissing()));
+    }
+
+    /** Whether AWS should confirm that the group has the hook, because this instance is expected to wait at it next. */
+    public static boolean needsConfirmation(Observation seen) {
+        return seen.hooks().isTerminateHookAhead() || isAwaited(seen);
     }
 
     /** Waits, and extends the hook meanwhile if it holds this instance. */

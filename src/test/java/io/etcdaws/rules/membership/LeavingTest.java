@@ -61,6 +61,20 @@ class LeavingTest {
         assertEquals(keeps, isExtended(scene));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "TERMINATING, InService, true",
+        "TERMINATING, Terminating, true",
+        "TERMINATING, Terminating:Wait, false",
+        "INTERRUPTED, InService, false",
+        "AT_RISK, InService, false",
+        "AT_RISK, Terminating, true"
+    })
+    void asksAwsForTheHookOnlyIfTheInstanceShouldWaitAtItNext(Kind kind, String lifecycle, boolean asks) {
+        Scene scene = scene(kind, "a voter, " + lifecycle, "b leader", "c voter");
+        assertEquals(asks, TerminateHook.needsConfirmation(scene.observation()));
+    }
+
     static boolean isExtended(Scene scene) {
         Observation seen = scene.observation();
         Continuity known = seen.continuity();
