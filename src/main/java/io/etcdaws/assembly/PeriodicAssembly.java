@@ -1,5 +1,6 @@
 package io.etcdaws.assembly;
 
+import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.config.Overrides;
 import io.etcdaws.config.Settings;
@@ -109,8 +110,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
         ManagementServer.start(context.getSystem(), address, pages).whenComplete((server, failure) -> {
             if (failure != null) {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
-                String message = String.valueOf((cause == null ? failure : cause).getMessage());
+                String message = String.valueOf(AwsFailure.causeOf(failure).getMessage());
                 result.complete(new RunResult(ExitCode.CONFIGURATION, message));
             }
         });

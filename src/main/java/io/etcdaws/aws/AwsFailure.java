@@ -101,7 +101,7 @@ public final class AwsFailure extends RuntimeException {
     }
 
     /** Unwraps the failure of a future. */
-    static Throwable causeOf(Throwable failure) {
+    public static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 

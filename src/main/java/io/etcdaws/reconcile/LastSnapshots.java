@@ -1,5 +1,6 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.model.LastSnapshot;
 import io.etcdaws.model.LastSnapshot.Attempt;
 import io.etcdaws.model.LastSnapshot.Cause;
@@ -8,7 +9,6 @@ import io.etcdaws.reconcile.Reconciler.Command;
 import io.etcdaws.reconcile.Reconciler.LastSnapshotEnded;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -62,9 +62,7 @@ public final class LastSnapshots {
     }
 
     private Behavior<Command> onFailed(Cause cause, Throwable failure) {
-        Throwable reason =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        Optional<String> why = Optional.of(describe(reason));
+        Optional<String> why = Optional.of(describe(AwsFailure.causeOf(failure)));
         if (!why.equals(lastFailure())) {
             log.warn("cannot save a last snapshot: {}; trying again", why.get());
         }
