@@ -15,6 +15,7 @@ import io.etcdaws.management.OwnEtcd;
 import io.etcdaws.management.Readiness;
 import io.etcdaws.management.Status;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.peersfile.FilesystemPeersFile;
@@ -137,17 +138,19 @@ final class PeriodicAssembly implements Assembly.Listeners {
         return settings.snapshots()
                 .location()
                 .map(location -> seen -> CompletableFuture.supplyAsync(
-                        () -> {
-                            Endpoint own = settings.etcd().endpoint(seen.self().address());
-                            try (SnapshotStore store = SnapshotStores.open(location, settings, seen, system)) {
-                                Snapshot saved = ImmediateSnapshot.save(
-                                        Snapshots.of(store, seen.group().name()), () -> client.snapshot(own));
-                                return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
-                            } catch (IOException e) {
-                                throw new CompletionException(e);
-                            }
-                        },
-                        blocking));
+                        () -> saveLastSnapshot(location, seen, settings, client, system), blocking));
+    }
+
+    private static String saveLastSnapshot(
+            URI location, Observation seen, Settings settings, HttpEtcdClient client, ActorSystem<?> system) {
+        Endpoint own = settings.etcd().endpoint(seen.self().address());
+        try (SnapshotStore store = SnapshotStores.open(location, settings, seen, system)) {
+            Snapshot saved =
+                    ImmediateSnapshot.save(Snapshots.of(store, seen.group().name()), () -> client.snapshot(own));
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
     }
 
     @Override
