@@ -35,6 +35,13 @@ public final class Leaving {
     private static final String SPARE =
             "EC2 may terminate this instance soon, and the group has enough voters without it";
 
+    private static final String FIX_OF_NO_SNAPSHOT =
+            "start enough members for a quorum, because etcd on this node needs one before it can provide a snapshot."
+                    + " Or copy its data directory to a safe place";
+
+    private static final String TO_SKIP_SNAPSHOT =
+            "To terminate without a snapshot, run systemctl stop etcd-aws on this node; the terminate hook then expires";
+
     private final Notice notice;
     private final Observation observation;
     private final Policy policy;
@@ -135,15 +142,16 @@ public final class Leaving {
         if (!LastSnapshot.canBeSaved(observation) && data.mustStartData()) {
             return OwnData.decide("its last snapshot is not saved yet", observation, policy);
         }
-        String fix = LastSnapshot.canBeSaved(observation)
-                ? attempt.flatMap(Attempt::failure)
-                        .map(failure -> "correct this: " + failure)
-                        .orElse("wait until the snapshot is saved")
-                : "etcd on this node does not serve, which it only does after it has had quorum. Start enough members, or copy its data directory to a safe place";
-        String giveUp =
-                ". To go on without a snapshot, run systemctl stop etcd-aws on this node; the terminate hook then expires";
-        String awaited = LastSnapshot.canBeSaved(observation) ? "a last snapshot" : "etcd to provide a last snapshot";
-        return TerminateHook.waitAndExtend(awaited, fix + giveUp, reason(why), observation);
+        boolean canBeSaved = LastSnapshot.canBeSaved(observation);
+        String awaited = canBeSaved ? "a last snapshot" : "etcd to provide a last snapshot";
+        String fix = canBeSaved ? fixOfSnapshot(attempt) : FIX_OF_NO_SNAPSHOT;
+        return TerminateHook.waitAndExtend(awaited, fix + ". " + TO_SKIP_SNAPSHOT, reason(why), observation);
+    }
+
+    private static String fixOfSnapshot(Optional<Attempt> attempt) {
+        return attempt.flatMap(Attempt::failure)
+                .map(failure -> "correct the error of the last attempt: " + failure)
+                .orElse("check that this node can reach snapshot.location. A large snapshot takes minutes");
     }
 
     private String leaves() {

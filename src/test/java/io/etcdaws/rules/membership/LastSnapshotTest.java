@@ -69,8 +69,8 @@ class LastSnapshotTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            a leader, Terminating:Wait                               | none               | hold terminating     | until the snapshot is saved
-            a leader, Terminating:Wait                               | shutdown 1s denied | hold terminating     | correct this: denied
+            a leader, Terminating:Wait                               | none               | hold terminating     | can reach snapshot.location
+            a leader, Terminating:Wait                               | shutdown 1s denied | hold terminating     | the last attempt: denied
             a leader, Terminating:Wait                               | no-voter-stays 1h  | hold terminating     | a last snapshot
             a leader, Terminating:Wait                               | shutdown 1s        | complete terminating | its last snapshot is saved
             a voter not-serving, Terminating:Wait; b leader; c voter | none               | complete terminating | no snapshot of this node
