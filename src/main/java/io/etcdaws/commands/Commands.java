@@ -5,7 +5,9 @@ import io.etcdaws.cli.CommandGroup;
 import io.etcdaws.cli.CommandTree;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.commands.certificates.CertificateCommands;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All commands, in the order of the help. */
 public final class Commands {
@@ -14,6 +16,12 @@ public final class Commands {
     private Commands() {}
 
     private static List<Command> named() {
+        return Stream.of(forTheCluster(), CertificateCommands.all(), others())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Command> forTheCluster() {
         return List.of(
                 new SetupCommand(),
                 new PlanCommand(),
@@ -32,7 +40,11 @@ public final class Commands {
                 new PruneCommand(),
                 new RestoreCommand(),
                 new DefragCommand(),
-                new RestartEtcdCommand(),
+                new RestartEtcdCommand());
+    }
+
+    private static List<Command> others() {
+        return List.of(
                 new EndpointsCommand(),
                 new IamPolicyCommand(),
                 new MetricsCommand(),

@@ -16,6 +16,7 @@ import software.amazon.awssdk.services.ssm.SsmAsyncClient;
 /** Calls Secrets Manager and the Parameter Store. Its methods fail with {@link AwsFailure}. */
 final class AwsSecrets {
     private final Supplier<AwsClients> aws;
+    private @Nullable AwsClients clients;
     private @Nullable SecretsManagerAsyncClient secrets;
 
     AwsSecrets(Supplier<AwsClients> aws) {
@@ -24,7 +25,7 @@ final class AwsSecrets {
 
     StoredValue getSecret(TlsSource source) throws IOException {
         SecretsManagerAsyncClient client = secrets();
-        GetSecretValueResponse answer = aws.get()
+        GetSecretValueResponse answer = clients()
                 .call("secretsmanager:GetSecretValue", () -> client.getSecretValue(it -> it.secretId(source.name())));
         if (answer.secretString() == null) {
             throw new IOException(
@@ -35,7 +36,7 @@ final class AwsSecrets {
 
     void putSecret(TlsSource source, String version, String content) {
         SecretsManagerAsyncClient client = secrets();
-        aws.get()
+        clients()
                 .call(
                         "secretsmanager:PutSecretValue",
                         () -> client.putSecretValue(it -> it.secretId(source.name())
@@ -44,8 +45,8 @@ final class AwsSecrets {
     }
 
     String getParameter(TlsSource source) {
-        SsmAsyncClient client = aws.get().client(SsmAsyncClient.builder());
-        return aws.get()
+        SsmAsyncClient client = clients().client(SsmAsyncClient.builder());
+        return clients()
                 .call(
                         "ssm:GetParameter",
                         () -> client.getParameter(it -> it.name(source.name()).withDecryption(true)))
@@ -60,9 +61,16 @@ final class AwsSecrets {
                 : "";
     }
 
+    private AwsClients clients() {
+        if (clients == null) {
+            clients = aws.get();
+        }
+        return clients;
+    }
+
     private SecretsManagerAsyncClient secrets() {
         if (secrets == null) {
-            secrets = aws.get().client(SecretsManagerAsyncClient.builder());
+            secrets = clients().client(SecretsManagerAsyncClient.builder());
         }
         return secrets;
     }

@@ -22,7 +22,6 @@ public final class NodeCertificates {
     private final TlsSources sources;
     private final Timing timing;
 
-    /** The supplier of AWS clients in the downloads is called often, and must always return the same object. */
     public NodeCertificates(Machine machine, Downloads downloads, Timing timing) {
         this.machine = machine;
         this.directory = new PkiDirectory(machine);

@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.Set;
 
 /** The directory with a node's certificates. Only root can write to it, so it has no link that etcd's user has put there. */
-public record PkiDirectory(Machine machine) {
+record PkiDirectory(Machine machine) {
     private static final Machine.Access DIRECTORY = new Machine.Access("root:etcd", "rwxr-x---");
     private static final Machine.Access SECRET = new Machine.Access("root:etcd", "rw-r-----");
     private static final String DATA = "/var/lib/etcd/member";
 
-    public Installed read() throws IOException {
+    Installed read() throws IOException {
         Map<PkiFile, String> files = new EnumMap<>(PkiFile.class);
         for (PkiFile file : PkiFile.values()) {
             machine.read(file.path()).ifPresent(content -> files.put(file, content));

@@ -1,0 +1,35 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.PkiFile;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/** Calls the etcd of this node, with the files that were read. */
+record LocalEtcd(Installed node, String endpoint) {
+    static LocalEtcd at(TlsSite site) throws IOException {
+        return new LocalEtcd(site.installed(), site.etcd());
+    }
+
+    EtcdCall callAnonymously(String path, String body) {
+        return EtcdCall.post(node, endpoint, path, body, Optional.empty());
+    }
+
+    /** Tries each token, because etcd may use either key during a rotation. */
+    EtcdCall callAsRoot(String path, String body) {
+        EtcdCall call = new EtcdCall("there is no token in " + PkiFile.TOKEN.path(), Set.of(), Optional.empty());
+        for (String token : node.content(PkiFile.TOKEN).lines().toList()) {
+            call = EtcdCall.post(node, endpoint, path, body, Optional.of(token));
+            if (isDone(call)) {
+                break;
+            }
+        }
+        return call;
+    }
+
+    /** Another node may have made the same change. */
+    static boolean isDone(EtcdCall call) {
+        return call.succeeded() || call.answer().contains("already exists");
+    }
+}

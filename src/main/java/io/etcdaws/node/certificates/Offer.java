@@ -1,0 +1,88 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.ClientCredentials;
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.Renewal;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stores a client's credentials for proxies. It restricts clients first, because until then a client could make itself an administrator. */
+public record Offer(TlsSite site) {
+    /** The credentials that will be replaced, and why. */
+    public record Publication(StoredValue replaced, Authority authority, String reason) {
+        @Override
+        public String toString() {
+            return "store a client certificate in " + replaced.source() + ": " + reason;
+        }
+    }
+
+    /**
+     * What an offer will do.
+     *
+     * @param restriction its steps. If there are any, the sources are only read afterwards, so that a fault of AWS cannot delay it
+     */
+    public record Plan(List<String> restriction, Optional<Publication> publication) {
+        public List<String> steps() {
+            return restriction.isEmpty()
+                    ? publication.stream().map(Publication::toString).toList()
+                    : Stream.concat(
+                                    restriction.stream(),
+                                    Stream.of(
+                                            "store a client certificate in the source of --tls-client, unless it has a current one"))
+                            .toList();
+        }
+    }
+
+    /** A proxy, and a member with a single authority, have nothing to do. */
+    public Plan plan() throws IOException {
+        if (!site.installed().separatesClients()) {
+            return new Plan(List.of(), Optional.empty());
+        }
+        List<String> restriction = new Restriction(site).plan();
+        return new Plan(restriction, restriction.isEmpty() ? planPublication() : Optional.empty());
+    }
+
+    private Optional<Publication> planPublication() throws IOException {
+        TlsOptions options = TlsOptions.read(site.machine());
+        if (options.client().isEmpty()) {
+            return Optional.empty();
+        }
+        Installed member = site.installed();
+        TlsSources sources = site.sources();
+        Authority authority = Authority.parse(
+                sources.readAuthority(options.requireAuthority(), member).content());
+        StoredValue found = sources.readClient(new TlsSource(options.client().get()));
+        ClientCredentials stored = ClientCredentials.parse(found.content());
+        String identity = stored.identity().text();
+        return Renewal.ofOffer(
+                        stored,
+                        X509.inspect(identity, identity, authority.clients()),
+                        member,
+                        site.timing().now())
+                .map(reason -> new Publication(found, authority, reason));
+    }
+
+    /** Returns the steps that it took. */
+    public List<String> apply(Plan plan) throws IOException {
+        Optional<Publication> publication = plan.publication();
+        if (!plan.restriction().isEmpty()) {
+            new Restriction(site).apply();
+            publication = planPublication();
+        }
+        if (publication.isPresent()) {
+            Issuer issuer =
+                    new Issuer(publication.get().authority(), site.timing().now());
+            site.store()
+                    .write(
+                            publication.get().replaced(),
+                            issuer.credentials("client").content());
+        }
+        return Stream.concat(plan.restriction().stream(), publication.stream().map(Publication::toString))
+                .toList();
+    }
+}

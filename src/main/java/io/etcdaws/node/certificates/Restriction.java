@@ -1,0 +1,114 @@
+package io.etcdaws.node.certificates;
+
+import com.google.gson.JsonPrimitive;
+import io.etcdaws.etcd.EtcdClient;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns on etcd's authentication, so that clients only read and write keys. All members may do this at the same time. */
+public record Restriction(TlsSite site) {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final String STEP = "create etcd's users root and client, and turn on its authentication";
+
+    /** In a range, this is the first key or the end of all keys. */
+    private static final String ALL = "\0";
+
+    private record Request(String path, String body) {}
+
+    /** Empty if clients are restricted already. */
+    public List<String> plan() throws IOException {
+        LocalEtcd etcd = LocalEtcd.at(site);
+        if (!etcd.node().separatesClients()) {
+            throw new IOException(
+                    "only a member with an authority of format 2 can restrict clients; nothing was changed");
+        }
+        return isRestricted(etcd) ? List.of() : List.of(STEP);
+    }
+
+    /** Waits for etcd, which may have no quorum yet. */
+    public void apply() throws IOException {
+        Instant deadline = site.timing().now().plus(TIMEOUT);
+        for (LocalEtcd etcd = LocalEtcd.at(site); !isRestricted(etcd); etcd = LocalEtcd.at(site)) {
+            Optional<String> failure = turnOn(etcd);
+            if (failure.isEmpty() && isRestricted(etcd)) {
+                return;
+            }
+            if (!site.timing().now().isBefore(deadline)) {
+                throw new IOException("cannot turn on etcd's authentication, so clients get no certificate: "
+                        + failure.orElse("etcd still accepts anonymous calls"));
+            }
+            site.timing().pause(PAUSE);
+        }
+    }
+
+    /** Whether anonymous calls fail, and the user "client" has its role. */
+    private static boolean isRestricted(LocalEtcd etcd) {
+        return etcd.callAnonymously("/v3/auth/role/list", "{}").answer().contains("user name is empty")
+                && etcd.callAsRoot("/v3/auth/user/get", "{\"name\": \"client\"}")
+                        .list("roles")
+                        .anyMatch(new JsonPrimitive("client")::equals);
+    }
+
+    /** Returns the answer to the call that has failed. */
+    private static Optional<String> turnOn(LocalEtcd etcd) {
+        // Anybody could have created these users and roles while authentication was off. Once it is on, etcd refuses
+        // these calls.
+        for (Request request : List.of(
+                new Request("role/delete", "{\"role\": \"root\"}"),
+                new Request("role/delete", "{\"role\": \"client\"}"),
+                new Request("user/delete", "{\"name\": \"root\"}"),
+                new Request("user/delete", "{\"name\": \"client\"}"))) {
+            EtcdCall call = etcd.callAnonymously("/v3/auth/" + request.path(), request.body());
+            if (!call.wasAnswered()) {
+                return Optional.of(call.answer());
+            }
+        }
+        // Clients may write all keys except the membership lock.
+        for (Request request : List.of(
+                addRole("client"),
+                allowClients("READ", ALL, ALL),
+                allowClients("WRITE", ALL, EtcdClient.LOCK_KEY),
+                allowClients("WRITE", EtcdClient.LOCK_KEY + "\0", ALL),
+                addUser("client"),
+                grantOwnRole("client"),
+                addRole("root"),
+                addUser("root"),
+                grantOwnRole("root"),
+                new Request("enable", "{}"))) {
+            EtcdCall call = etcd.callAsRoot("/v3/auth/" + request.path(), request.body());
+            if (!LocalEtcd.isDone(call)) {
+                return Optional.of(call.answer());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Request addRole(String name) {
+        return new Request("role/add", "{\"name\": \"%s\"}".formatted(name));
+    }
+
+    private static Request addUser(String name) {
+        return new Request("user/add", "{\"name\": \"%s\", \"options\": {\"no_password\": true}}".formatted(name));
+    }
+
+    private static Request grantOwnRole(String name) {
+        return new Request("user/grant", "{\"user\": \"%s\", \"role\": \"%s\"}".formatted(name, name));
+    }
+
+    private static Request allowClients(String access, String from, String to) {
+        return new Request(
+                "role/grant",
+                "{\"name\": \"client\", \"perm\": {\"permType\": \"%s\", \"key\": \"%s\", \"range_end\": \"%s\"}}"
+                        .formatted(access, base64(from), base64(to)));
+    }
+
+    private static String base64(String key) {
+        return Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
+    }
+}

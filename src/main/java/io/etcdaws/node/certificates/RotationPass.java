@@ -1,0 +1,77 @@
+package io.etcdaws.node.certificates;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.certificates.Installed;
+import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.rules.certificates.Rotation;
+import io.etcdaws.rules.certificates.StoredValue;
+import io.etcdaws.rules.certificates.TlsSource;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Stores the next pass of a rotation in the authority's source. Each node then applies it by itself. */
+public record RotationPass(TlsSite site) {
+    /** The pass for which all members are ready, and the authority that it replaces. */
+    public record Plan(Rotation pass, StoredValue replaced) {}
+
+    public Plan plan() throws IOException {
+        TlsSource source = TlsOptions.read(site.machine()).requireAuthority();
+        Installed node = site.installed();
+        StoredValue found = site.sources().readAuthority(source, node);
+        Authority authority = Authority.parse(found.content());
+        if (!node.separatesClients()) {
+            throw new IOException(
+                    node.has(PkiFile.NODE)
+                            ? source
+                                    + " contains a single authority, which you replace by hand: see 'A single authority' in docs/tls.md; nothing was changed"
+                            : "this node has no certificate yet; nothing was changed. Run: etcd-aws certificates renew");
+        }
+        if (!site.launch("restart-etcd", "--dry-run").succeeded()) {
+            throw new IOException(
+                    "not all members are healthy; nothing was changed. For the reason, run: etcd-aws restart-etcd --dry-run");
+        }
+        TlsSources.refuse(
+                Rotation.objection(askMembers(node, authority), X509.subjects(authority.trustedForClients())));
+        return new Plan(Rotation.nextPass(authority), found);
+    }
+
+    /** Compares them with the stored authority, because this node's files may be behind, too. */
+    private List<Rotation.Progress> askMembers(Installed node, Authority authority) throws IOException {
+        EtcdCall list = new LocalEtcd(node, site.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
+        if (!list.succeeded()) {
+            throw new IOException("cannot list the members; nothing was changed: " + list.answer());
+        }
+        String tokens = new Issuer(authority, site.timing().now()).tokens("root");
+        return list.list("members")
+                .flatMap(RotationPass::endpointOf)
+                .map(endpoint -> {
+                    EtcdCall call = TrustRestart.askTrust(node, endpoint, tokens);
+                    boolean current = call.certificate()
+                            .filter(it -> X509.isSigned(it, authority.members()))
+                            .isPresent();
+                    return new Rotation.Progress(endpoint, TrustRestart.trustOf(call), current);
+                })
+                .toList();
+    }
+
+    private static Stream<String> endpointOf(JsonElement member) {
+        return member.getAsJsonObject().get("clientURLs") instanceof JsonArray urls
+                ? urls.asList().stream().limit(1).map(url -> url.getAsString().replaceFirst(".*//", ""))
+                : Stream.empty();
+    }
+
+    public void apply(Plan plan) throws IOException {
+        Authority now = Authority.parse(plan.replaced().content());
+        String next = plan.pass()
+                .applyTo(now, Issuer.newAuthority(site.timing().now()))
+                .content();
+        if (!site.store().replace(plan.replaced(), next).content().equals(next)) {
+            throw new IOException(
+                    plan.replaced().source()
+                            + " was not changed, because another node changed it first, or the secret was rolled back. If it was rolled back, store its value as a new version");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.etcdaws.node.certificates;
+
+import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.Programs;
+import io.etcdaws.rules.certificates.Installed;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Where certificates are managed.
+ *
+ * @param etcd the host and port of this node's etcd
+ */
+public record TlsSite(Machine machine, Downloads downloads, Timing timing, String etcd) {
+    private static final String LAUNCHER = "/opt/etcd-aws/etcd-aws";
+
+    public NodeCertificates certificates() {
+        return new NodeCertificates(machine, downloads, timing);
+    }
+
+    Store store() {
+        return new Store(machine, downloads, timing);
+    }
+
+    TlsSources sources() {
+        return new TlsSources(store(), timing);
+    }
+
+    Installed installed() throws IOException {
+        return new PkiDirectory(machine).read();
+    }
+
+    /** The launcher runs the command as etcd's user and with the node's settings. */
+    Programs.Result launch(String... arguments) throws IOException {
+        List<String> command =
+                Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments)).toList();
+        return machine.programs().run(command, Map.of("ETCD_AWS_JAVA_HOME", System.getProperty("java.home")));
+    }
+}

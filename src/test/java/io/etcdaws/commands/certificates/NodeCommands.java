@@ -1,0 +1,57 @@
+package io.etcdaws.commands.certificates;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.ScriptedServer;
+import io.etcdaws.cli.CommandTree;
+import io.etcdaws.commands.CommandLines;
+import io.etcdaws.commands.Commands;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.certificates.TestNode;
+import io.etcdaws.node.certificates.TlsSite;
+import io.etcdaws.reconcile.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Runs the commands of the group on a {@link TestNode}. */
+public final class NodeCommands {
+    public final TestNode node;
+    public final CommandLines lines;
+    public String etcd = "127.0.0.1:" + ScriptedServer.refusingPort();
+
+    public NodeCommands(Path root) {
+        node = new TestNode(root);
+        lines = new CommandLines(new CommandTree(
+                Commands.ALL.root(),
+                () -> CertificateCommands.at(session -> new TlsSite(
+                        node.machine, CertificateCommands.downloads(node.machine, session), node.timing, etcd))));
+    }
+
+    /** As if setup had got these options. */
+    public void setUp(String... options) throws IOException {
+        node.write(StoredOptions.FILE, String.join("\n", options) + "\n");
+    }
+
+    /** Returns standard output. */
+    public String run(String line) {
+        assertEquals(ExitCode.DONE, lines.run("certificates " + line), line);
+        return lines.results();
+    }
+
+    /** Checks that it changes no file and prints no key, and returns the steps. */
+    public String plan(String line) throws IOException {
+        Map<Path, String> before = node.files();
+        assertFalse(run(line + " --dry-run --output json").contains("BEGIN"));
+        assertEquals(before, node.files());
+        return lines.json().getAsJsonObject().get("steps").toString();
+    }
+
+    public void assertFails(String line, String message) {
+        assertEquals(ExitCode.FAILED, lines.run("certificates " + line + " --output json"), line);
+        String error = lines.json().getAsJsonObject().get("error").getAsString();
+        assertTrue(error.contains(message), error);
+    }
+}
