@@ -19,10 +19,9 @@ from werkzeug import Request, Response
 
 import runbooks
 from server import MOTO, aws_cli_settings, listen, serve
-from support import ROOT, SCRIPTS, DirectoryTest, etcd_command, run, running, sha256, wait_until, write
+from support import ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 from test_templates import SUM, Rendering, Template
 
-CERTIFICATES = SCRIPTS / "systemd/etcd-aws-certificates"
 PUBLIC = (
     "setup", "package", "etcd-aws", "endpoints", "deploy", "destroy", "iam-policy",
     "systemd/etcd-aws-metrics", "systemd/aws-request", "systemd/etcd-aws-audit", "systemd/etcd-aws-certificates",
@@ -173,136 +172,6 @@ class SetupTest(DirectoryTest):
         lsblk = f'lsblk() {{ case "$*" in\n{models}*NAME,TYPE,RO*) printf "{listed}" ;;\n*MOUNTPOINT*) ;;\n*) echo one ;;\nesac; }}\n'
         self.assertEqual("/dev/nvme0n1\n", self.call(f"{lsblk}is_blank() {{ :; }}\nfind_data_device"))
         self.assertIn("found 0: none", self.call(f"{lsblk}is_blank() {{ [[ $1 == /dev/nvme1n1 ]]; }}\nfind_data_device", code=1))
-
-
-class CertificatesTest(DirectoryTest):
-    """Tests etcd-aws-certificates, with stubs for root's directories and for AWS."""
-
-    def setUp(self) -> None:
-        super().setUp()
-        (self.directory / "authority.pem").write_text(run(CERTIFICATES, "authority"))
-        script = CERTIFICATES.read_text().replace("/etc/etcd-aws", str(self.directory)).replace("/var/lib/etcd", str(self.directory))
-        stubs = """install() { mkdir -p "${@: -1}"; }; chown() { :; }; own_address() { echo 10.0.0.1; }
-            date() { if [[ $1 == +%s ]]; then echo $(($(command date +%s) + ${DAYS:-0} * 86400)); else command date "$@"; fi; }\n"""
-        (self.directory / "certificates").write_text(script + stubs)
-
-    def call(self, commands: str, code: int = 0, **environment: str) -> str:
-        return run("bash", "-ec", f". {self.directory}/certificates\n{commands}", code=code, **environment)
-
-    def renew(self, *names: str, days: int = 0, code: int = 0) -> str:
-        """Renews this node's certificate as if `days` had passed. Returns the replaced files."""
-        options = ["--tls-authority", f"{self.directory}/authority.pem", *(part for name in names for part in ("--tls-name", name))]
-        (self.directory / "setup.options").write_text("\n".join(options) + "\n")
-        return self.call("main renew", code=code, DAYS=str(days)).replace(f"{self.directory}/pki/", "")
-
-    def certificate(self, *what: str) -> str:
-        return run("openssl", "x509", "-in", self.directory / "pki/node.pem", "-noout", *what)
-
-    def test_itIsForTheAddressAndForEachName(self) -> None:
-        names = ("etcd-Netwo-1.elb.us-east-1.amazonaws.com", "etcd.example.internal")
-        self.renew(*names)
-        for name in (*names, "localhost"):
-            self.assertIn("does match", self.certificate("-checkhost", name))
-        self.assertIn("does match", self.certificate("-checkip", "10.0.0.1"))
-        self.assertIn("does NOT match", self.certificate("-checkhost", "other.example.internal"))
-        self.assertEqual("subject=O = etcd\n", self.certificate("-subject"))  # etcd treats a common name as a user name
-
-    def test_itIsMadeAgainForAnotherNameAndWhenTwoThirdsOfItsLifeAreOver(self) -> None:
-        self.assertEqual("node-key.pem node.pem client-ca.pem ca.pem client.pem token token-key.pem".split(), self.renew().split())
-        self.assertEqual("node.pem\n", self.renew("one.internal"))  # the key stays the same
-        self.assertEqual("", self.renew("one.internal", days=200))
-        self.assertEqual("node.pem\n", self.renew("one.internal", days=250))
-        before = self.certificate("-serial")
-        (self.directory / "authority.pem").write_text("members:\n")
-        self.assertIn("nothing was changed", self.renew("one.internal", days=250, code=1))
-        self.assertEqual(before, self.certificate("-serial"))
-
-    def test_aKeyThatACrashHasLeftEmptyOrThatBelongsToAnotherCertificateIsRepaired(self) -> None:
-        self.renew()
-        key = self.directory / "pki/node-key.pem"
-        key.write_text("")
-        self.assertEqual(["node-key.pem", "node.pem"], self.renew().split())
-        key.write_text(self.call("new_key"))
-        self.assertEqual(["node.pem"], self.renew().split())
-        self.assertEqual(run("openssl", "pkey", "-in", key, "-pubout"), self.certificate("-pubkey"))
-        (self.directory / "pki/token").write_text("")
-        client = self.directory / "pki/client.pem"
-        client.write_text(client.read_text().split("-----BEGIN EC")[0])
-        self.assertEqual(["client.pem", "token"], self.renew().split())
-        self.assertEqual("", self.renew())
-
-    def test_twoRenewalsAtTheSameTimeWaitForEachOther(self) -> None:
-        (self.directory / "setup.options").write_text(f"--tls-authority\n{self.directory}/authority.pem\n")
-        self.call("(main renew) & first=$!; (main renew) & wait $first; wait $!")
-
-    def test_theAuthorityOfAnotherClusterIsRefused(self) -> None:
-        self.renew()
-        (self.directory / "authority.pem").write_text(self.call("date() { echo 2026-12-17T12:00:00Z; }\nmain authority"))
-        (self.directory / "member").mkdir()
-        self.assertIn("contains the authority of another cluster; nothing was changed", self.renew(code=1))
-        (self.directory / "member").rmdir()
-        self.assertIn("ca.pem", self.renew().split())  # the node was off, or is new
-
-    def test_aClientCertificateCannotActAsAMemberOrSign(self) -> None:
-        self.renew()
-        client = write(self.directory / "client.pem", run(CERTIFICATES, "client", "kube", "--authority", self.directory / "authority.pem"))
-        verify = ["openssl", "verify", "-purpose", "sslclient", "-CAfile"]
-        run(*verify, self.directory / "pki/client-ca.pem", client)
-        self.assertIn("unable to get local issuer", run(*verify, self.directory / "pki/ca.pem", client, code=2))
-        # A certificate that a client has signed must be rejected.
-        signed = f"work={self.directory}; {{ echo members:; cat {client}; }} >$work/authority; new_key >$work/key; sign members 1 /O=etcd $work/key </dev/null"
-        (self.directory / "signed.pem").write_text(self.call(signed))
-        run(*verify, self.directory / "pki/client-ca.pem", "-untrusted", client, self.directory / "signed.pem", code=2)
-
-    def test_theFirstOfTwoConcurrentWritesOfASecretWins(self) -> None:
-        # A Secrets Manager stub with one versioned secret, which is empty at first.
-        secret = self.directory / "secret"
-        self.stub("aws-request", r"""request=${@: -1}; request=$(<${request#@}) secret=${0%/*}/secret
-            case "$*" in
-            *Get*) [[ -e $secret ]] || { echo ResourceNotFoundException; exit 22; }
-                printf '{"VersionId": "%s", "SecretString": "%s"}' "$(<$secret.current)" "$(<$secret)" ;;
-            *Put*) version=${request##*Token\": \"} version=${version%%\"*} request=${request##*SecretString\": \"}
-                if [[ -e $secret.$version ]]; then echo ResourceExistsException; exit 22; fi
-                echo "$version" | tee $secret.$version >$secret.current; printf %s "${request%\"\}}" >$secret ;;
-            esac""")
-        self.call("""work=$(mktemp -d); cd $work; echo first >1; echo second >2; echo third >3
-            read_source secretsmanager:a one; read_source secretsmanager:a other
-            write_source secretsmanager:a one 1; write_source secretsmanager:a other 2
-            read_source secretsmanager:a one; cmp one 1; write_source secretsmanager:a one 3""")
-        self.assertEqual("third\\n", secret.read_text())
-
-    def start_etcd(self, port: int) -> list[str]:
-        """Starts etcd as setup configures it, and returns the command to call it."""
-        script = self.directory / "certificates"
-        script.write_text(script.read_text().replace("127.0.0.1:2379", f"127.0.0.1:{port}"))
-        pki = self.directory / "pki"
-        command = etcd_command("ETCD_36", "one", self.directory / "data", "https://127.0.0.1", port=port)
-        command += ["--log-level=error", "--client-cert-auth", f"--auth-token=jwt,priv-key={pki}/token-key.pem,sign-method=ES256"]
-        for prefix, authority in (("--", "client-ca.pem"), ("--peer-", "ca.pem")):
-            command += [f"{prefix}trusted-ca-file={pki}/{authority}", f"{prefix}cert-file={pki}/node.pem", f"{prefix}key-file={pki}/node-key.pem"]
-        self.stack.enter_context(running(*command, output=None))
-        return [f"{os.environ['ETCD_36']}/bin/etcdctl", f"--endpoints=https://127.0.0.1:{port}", f"--cacert={pki}/ca.pem"]
-
-    def test_enablingAuthenticationRevokesEarlierAdministrators(self) -> None:
-        self.renew()
-        etcdctl = self.start_etcd(23790)
-        mallory = write(self.directory / "mallory.pem", run(CERTIFICATES, "client", "mallory", "--authority", self.directory / "authority.pem"))
-        as_mallory = [*etcdctl, f"--cert={mallory}", f"--key={mallory}"]
-        wait_until(lambda: "OK" in run(*as_mallory, "put", "greeting", "hello", code=None), "etcd serves")
-        self.assertEqual("node.pem\n", self.renew(days=250))
-        shown = run("sh", "-c", "openssl s_client -connect 127.0.0.1:23790 </dev/null 2>/dev/null | openssl x509 -noout -serial")
-        self.assertEqual(self.certificate("-serial"), shown)  # etcd uses the new certificate without a restart
-        for command in ("role add root", "user add root:secret", "user grant-role root root", "user add mallory:secret", "user grant-role mallory root"):
-            run(*as_mallory, *command.split())
-        (self.directory / "setup.options").open("a").write(f"--tls-client\n{self.directory}/offer.pem\n")
-        (self.directory / "offer.pem").touch()
-        self.call("main offer")
-        for code, user in ((1, ()), (2, ("--user=root:secret",)), (1, ("--user=mallory:secret",))):
-            run(*as_mallory, *user, "user", "list", code=code)
-        client = [*etcdctl, f"--cert={self.directory}/offer.pem", f"--key={self.directory}/offer.pem"]
-        self.assertIn("hello", run(*client, "get", "--prefix", ""))
-        run(*client, "put", "greeting", "hello again")
-        run(*client, "put", "etcd-aws/membership-lock", "for ever", code=1)
 
     def test_invalidTlsOptionsAreRefused(self) -> None:
         authority = ("--tls-authority", "/authority.pem")

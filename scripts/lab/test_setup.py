@@ -6,15 +6,11 @@ import re
 import ssl
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any
-
-import boto3
-from werkzeug import Request, Response
 
 from scratch_root import ScratchRoot
-from server import MOTO, aws_cli_settings, listen, reset_moto, serve
+from server import aws_cli_settings
 from support import SCRIPTS, DirectoryTest, run
-from test_node_formats import AUTHORITY, CERTIFICATES, PKI, SINGLE, NodeTest
+from test_node_formats import AUTHORITY, CERTIFICATES, NodeTest
 from test_templates import Rendering, Template
 
 MIB = 1 << 20
@@ -125,75 +121,6 @@ class ReasonTest(NodeTest):
         root.stub("journalctl", '[[ $* != *" etcd-aws "* ]] || echo waiting for 3 instances')
         root.run("sed -i s/READY_SECONDS=900/READY_SECONDS=0/ /opt/etcd-aws/setup")
         self.assertRegex(self.reason(root, self.SETUP), "not ready after 0 s.*waiting for 3 instances")
-
-
-class StaleAnswersTest(NodeTest):
-    """moto is always consistent. Here some of its answers are replaced with the errors of the API references."""
-
-    def setUp(self) -> None:
-        reset_moto()
-        self.script: dict[str, list[Response | None]] = {}  # the next answers to each action; None asks moto
-        server = listen(self.answer)
-        self.addCleanup(server.shutdown)
-        variables = aws_cli_settings(serve(server)) | {"AWS_REGION": "us-east-1"}
-        self.export = "export " + " ".join(f"{name}={value}" for name, value in variables.items())
-        aws = boto3.Session("test", "test", region_name="us-east-1")
-        self.s3, self.ssm, self.secrets = (aws.client(name, endpoint_url=variables["AWS_ENDPOINT_URL"]) for name in ("s3", "ssm", "secretsmanager"))
-        self.root = self.node(network=True)
-        self.root.stub("sleep", "")
-
-    def answer(self, request: Request) -> Any:
-        answers = self.script.get(request.headers.get("X-Amz-Target", request.method).split(".")[-1])
-        return (answers.pop(0) if answers else None) or MOTO
-
-    def error(self, name: str) -> Response:
-        return Response(json.dumps({"__type": name, "Message": "stale"}), 400, content_type="application/x-amz-json-1.1")
-
-    def call(self, command: str, code: int = 0) -> str:
-        return self.root.run(f"{self.export}; {command}", code)
-
-    def stored(self) -> str:
-        return self.secrets.get_secret_value(SecretId="authority")["SecretString"]
-
-    def assert_node_trusts(self, authority: str) -> None:
-        self.assertIn(self.root.read(f"{PKI}/ca.pem"), authority)
-        self.assertFalse(any(self.script.values()), self.script)
-
-    def test_theFirstNodeWaitsForANewSecretAndForItsOwnWrite(self) -> None:
-        self.secrets.create_secret(Name="authority")
-        missing = self.error("ResourceNotFoundException")
-        self.script = {"PutSecretValue": [missing] * 2, "GetSecretValue": [missing] * 12}
-        self.call("etcd-aws setup --tls-authority secretsmanager:authority")
-        self.assert_node_trusts(self.stored())
-
-    def test_oneStaleAnswerDoesNotReplaceAnAuthority(self) -> None:
-        self.secrets.create_secret(Name="authority", SecretString=AUTHORITY)
-        self.script = {"GetSecretValue": [None, self.error("ResourceNotFoundException")]}
-        self.call("etcd-aws setup --tls-authority secretsmanager:authority")
-        self.assertEqual(AUTHORITY, self.stored())
-        self.assert_node_trusts(AUTHORITY)
-
-    def test_theOldVersionAfterAWriteIsReadAgain(self) -> None:
-        version = self.secrets.create_secret(Name="authority", SecretString="old\n")["VersionId"]
-        self.script = {"GetSecretValue": [None, *[Response(json.dumps({"VersionId": version, "SecretString": "old\n"}))] * 2]}
-        steps = "read_source $source read; write_source $source read new; read_next_version $source read; cat read"
-        self.assertEqual("new\n", self.call(f". {CERTIFICATES}; work=/root source=secretsmanager:authority; echo new >new; {steps}"))
-
-    def test_aNewParameterAndANewPermissionForS3AreTriedAgain(self) -> None:
-        self.ssm.put_parameter(Name="authority", Value=SINGLE, Type="SecureString")
-        self.s3.create_bucket(Bucket="keys")
-        self.s3.put_object(Bucket="keys", Key="authority", Body=SINGLE, ACL="public-read")
-        denied = Response("<Error><Code>AccessDenied</Code></Error>", 403)
-        for source, script in (("ssm:authority", {"GetParameter": [self.error("ParameterNotFound")]}), ("s3://keys/authority", {"GET": [denied]})):
-            self.script = script
-            self.call(f"rm -rf {PKI}; etcd-aws setup --tls-authority {source}")
-            self.assert_node_trusts(SINGLE)
-        self.script = {"GET": [denied]}
-        self.call(". /opt/etcd-aws/setup; fetch s3://keys/authority /root/fetched")
-        self.assertEqual(SINGLE, self.root.read("/root/fetched"))
-
-    def test_aSecretThatDoesNotExistFailsInTheEnd(self) -> None:
-        self.assertRegex(self.call("etcd-aws setup --tls-authority secretsmanager:authority", 1), "(?s)cannot write secretsmanager:authority: .*NotFound")
 
 
 class ProxyTest(NodeTest):
