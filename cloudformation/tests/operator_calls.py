@@ -11,7 +11,6 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = ("deploy", "destroy", "iam-policy")
 
 # Each command and option of the released scripts, and each way to an exit code. "<" gives the answer to the script's question.
 CALLS = """
@@ -82,13 +81,12 @@ EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts
 
 
 @functools.cache
-def results(root: Path) -> dict[str, subprocess.CompletedProcess[str]]:
-    """Runs all calls with the scripts of a release, or with today's. Other files that they need are today's."""
+def results(root: Path, script: str) -> dict[str, subprocess.CompletedProcess[str]]:
+    """Runs all calls of a script of a release, or of today's. Other files that it needs are today's."""
     with tempfile.TemporaryDirectory() as name:
         directory = Path(name)
         shutil.copytree(ROOT / "scripts", directory / "scripts", ignore=shutil.ignore_patterns("lab"))
-        for script in SCRIPTS:
-            shutil.copy(root / "scripts" / script, directory / "scripts")
+        shutil.copy(root / "scripts" / script, directory / "scripts")
         files = dict.fromkeys(EMPTY_FILES, "")
         files |= {"template.yaml": "Parameters:\n  Size:\n    Type: String\n"} | {path: f"#!/bin/bash\n{text}\n" for path, text in STAND_INS.items()}
         for path, text in files.items():
@@ -101,10 +99,11 @@ def results(root: Path) -> dict[str, subprocess.CompletedProcess[str]]:
             java.mode = 0o755
             archive.addfile(java, io.BytesIO())
         environment = {"PATH": f"{directory}/bin:{os.environ['PATH']}", "AWS_REGION": "us-east-1"}
+        environment |= {"JVM_JAR": f"{ROOT}/target/etcd-aws.jar", "JVM_SETTINGS": "/dev/null", "JVM_ARCHIVE": "/dev/null/archive"}
 
         def run(call: str) -> subprocess.CompletedProcess[str]:
             command, _, answer = call.partition(" < ")
             arguments = ["bash", *shlex.split(f"scripts/{command}")]
             return subprocess.run(arguments, input=f"{answer}\n", cwd=directory, env=environment, capture_output=True, text=True)
 
-        return {call: run(call) for call in CALLS}
+        return {call: run(call) for call in CALLS if call.split()[0] == script}

@@ -1,6 +1,6 @@
 """Fails if something that a release offers is removed, renamed or changed. Additions pass.
 
-It covers the templates, the Terraform module, the alerts, and deploy, destroy and iam-policy. The released files are in
+It covers the templates, the Terraform module, the alerts, and deploy and destroy; test_policies.py covers iam-policy. The released files are in
 src/test/resources/released; deployment.md there says how they were copied.
 """
 
@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from operator_calls import SCRIPTS, results
+from operator_calls import results
 from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
 
 RELEASES = {path.parent.name: path for path in sorted((ROOT / "src/test/resources/released").glob("*/deployment"))}
@@ -157,10 +157,10 @@ def alerts(root: Path) -> set[str]:
 
 
 def script_changes(release: str, script: str) -> Iterator[str]:
-    for call, before in results(RELEASES[release]).items():
-        after = results(ROOT)[call]
+    for call, before in results(RELEASES[release], script).items():
+        after = results(ROOT, script)[call]
         # Wrong usage may become valid, unless all releases agree on it.
-        if call.split()[0] != script or (before.returncode == 2 and any(results(root)[call].returncode != 2 for root in RELEASES.values())):
+        if before.returncode == 2 and any(results(root, script)[call].returncode != 2 for root in RELEASES.values()):
             continue
         if before.returncode != after.returncode:
             yield f"{call}: exit code {after.returncode}, not {before.returncode}"
@@ -218,21 +218,16 @@ class ReleasedStacksTest(unittest.TestCase):
         self.assertIn("EtcdNoQuorum", released)
         self.assertEqual(set(), released - alerts(ROOT))
 
-    def test_theScriptsKeepTheirCommandsOptionsExitCodesAndPolicies(self) -> None:
-        for release, script in itertools.product(RELEASES, SCRIPTS):
+    def test_theScriptsKeepTheirCommandsOptionsAndExitCodes(self) -> None:
+        for release, script in itertools.product(RELEASES, ("deploy", "destroy")):
             with self.subTest(release=release, script=script):
                 self.assertEqual(sorted(excused(release, script)), sorted(set(script_changes(release, script))))
 
-    def test_withoutMarkIsWithoutTag(self) -> None:
-        policy = results(ROOT)["iam-policy --without mark"].stdout
-        self.assertEqual(results(ROOT)["iam-policy --without tag"].stdout, policy)
-        self.assertNotIn("CreateOrUpdateTags", policy)
-
     def test_theCallsUseEveryCommandOptionAndExitCodeOfEachRelease(self) -> None:
-        for release, script in itertools.product(RELEASES, SCRIPTS):
+        for release, script in itertools.product(RELEASES, ("deploy", "destroy", "iam-policy")):
             with self.subTest(release=release, script=script):
-                codes = {call: result.returncode for call, result in results(RELEASES[release]).items() if call.split()[0] == script}
-                help_text = results(RELEASES[release])[f"{script} --help"].stdout
+                codes = {call: result.returncode for call, result in results(RELEASES[release], script).items()}
+                help_text = results(RELEASES[release], script)[f"{script} --help"].stdout
                 usage = help_text.split("\n\n")[0]
                 words = {*re.findall(r"--[a-z-]+", usage), *re.findall(r"[a-z0-9]+(?=\|)|(?<=\|)[a-z0-9]+", usage)}
                 self.assertEqual(set(), words - {word for call, code in codes.items() if code == 0 for word in call.split()})

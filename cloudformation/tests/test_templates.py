@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks the templates: LAB_PYTHON cloudformation/tests/test_templates.py     requires cfn-lint, see test-deploy
 
-cfn-lint must not warn. The policies must hold for every combination of the parameters that conditions use. Permissions must
-match scripts/iam-policy, and user data must be valid shell. scripts/lab/test_scripts.py deploys stacks.
+cfn-lint must not warn. The policies must hold for every combination of the parameters that conditions use. User data must
+be valid shell. test_policies.py compares the permissions with iam-policy. scripts/lab/test_scripts.py deploys stacks.
 """
 
 from __future__ import annotations
@@ -371,23 +371,6 @@ class TemplatesTest(unittest.TestCase):
                 self.assertRegex(resource, r"^(arn:aws:[a-z0-9]+:|\*$)")
                 self.assertNotIn("none", resource.split(":")[-1], "the object of a URL that is not in S3")
 
-    def test_whatTheTemplatesAllowIsWhatThePolicyScriptPrints(self) -> None:
-        group = ["--group", "etcd", "--region", "us-east-1", "--account", "123456789012"]
-        for template, policy, arguments in (
-            ("etcd-peers", "etcd-aws", ["member", *group]),
-            ("etcd-peers", "metrics", ["metrics", *group]),
-            ("etcd-peers", "audit", ["audit", *group]),
-            ("etcd-peers", "snapshots", ["snapshots", "--bucket", PSEUDO["SnapshotBucket"]]),
-            ("etcd-proxy", "etcd-aws", ["proxy", *group]),
-            ("etcd-proxy", "install", ["install", *group]),
-            ("etcd-peers", "install", ["install", *group]),
-        ):
-            allowed = renderings(template)[0].policies()[policy]
-            if policy == "install":  # the rest depends on the parameters
-                allowed = {"Statement": [statement for statement in allowed["Statement"] if statement["Sid"] == "TellTheStack"]}
-            printed = subprocess.run([ROOT / "scripts/iam-policy", *arguments], check=True, capture_output=True).stdout
-            self.assertEqual(normal(json.loads(printed)), normal(allowed), f"{template} {policy}")
-
     def test_auditLinesOutliveTheInstancesInALogOfTheStack(self) -> None:
         for rendering in renderings("etcd-peers"):
             log = rendering.of_type("AWS::Logs::LogGroup")["AuditLog"]
@@ -422,10 +405,6 @@ class TemplatesTest(unittest.TestCase):
             self.assertEqual([{"ServerSideEncryptionByDefault": encryption}], bucket["BucketEncryption"]["ServerSideEncryptionConfiguration"])
         allowed = normal(rendering.policies()["snapshots"])
         self.assertIn({"Sid": "EncryptSnapshots", "Effect": "Allow", "Action": ["kms:Decrypt", "kms:GenerateDataKey"], "Resource": key}, allowed)
-        command = [ROOT / "scripts/iam-policy", "--bucket", PSEUDO["SnapshotBucket"], "--kms-key"]
-        self.assertEqual(allowed, normal(json.loads(subprocess.check_output([*command, key, "snapshots"]))))
-        for wrong in ([key.replace("key/", "alias/"), "snapshots"], [key, "member"], []):
-            self.assertEqual(2, subprocess.run([*command, *wrong], capture_output=True).returncode, wrong)
 
     def test_theBucketOutlivesItsStackButNotAFailedCreation(self) -> None:
         bucket = load("etcd-peers")["Resources"]["SnapshotBucket"]

@@ -1,7 +1,7 @@
 """A throwaway copy of this machine's root file system, in which tests run the scripts of a node without booting it. Needs root.
 
 Writes go to an overlay in memory. There is no network, and no process outlives its command. Programs that need a booted
-machine, Java or AWS are stubs, which log their calls.
+machine or AWS are stubs, which log their calls. The stub for Java runs the real jar only for commands that were scripts.
 """
 
 import shutil
@@ -22,7 +22,12 @@ exec chroot root env -i -C /sources HOME=/root PATH=/stubs/bin:/usr/local/bin:/u
 STUBS = {
     "apt-get": 'dpkg --path-include=/* --force-depends --force-unsafe-io --no-triggers -i "${@: -1}"',
     "ip": "echo default src 10.0.0.1",
-    "java": 'echo "java $*"; env',
+    "java": """case " $* " in *.jar\\ endpoints\\ * | *.jar\\ metrics\\ * | *.jar\\ audit\\ *)
+            options=()
+            while [[ $1 != -jar ]]; do options+=("$1"); shift; done
+            exec /usr/bin/java "${options[@]}" -jar /stubs/etcd-aws.jar "${@:3}" ;;
+        esac
+        echo "java $*"; env""",
     "mvn": "env",
     "sync": "",
     "systemctl": """case " $* " in
@@ -47,11 +52,12 @@ class ScratchRoot:
         for name in ("root", "work", "upper/dev", "upper/enabled", "upper/sources"):
             (self.directory / name).mkdir(parents=True)
         self.files.chmod(0o755)
-        run("cp", "-a", "/dev/null", "/dev/zero", "/dev/urandom", "/dev/fd", self.files / "dev")
+        run("cp", "-a", "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/fd", self.files / "dev")
         copied = [sources / name for name in ("scripts", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
         run("cp", "-a", *copied, self.files / "sources")
         self.write("/sources/target/etcd-aws.jar", JAR)
         self.write("/stubs/release", 'JAVA_VERSION="17"\n')
+        shutil.copy(ROOT / "target/etcd-aws.jar", self.files / "stubs")
         self.write("/calls", "", 0o666)
         for name, commands in STUBS.items():
             self.stub(name, commands)

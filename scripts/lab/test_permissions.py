@@ -32,7 +32,7 @@ AWS_FAILED = 5
 
 
 def policy(what: str, *more: str) -> dict[str, Any]:
-    return json.loads(run(SCRIPTS / "iam-policy", what, "--group", GROUP, "--region", "us-east-1", *more))
+    return json.loads(run(SCRIPTS / "iam-policy", what, "--group", GROUP, "--region", "us-east-1", *more, **LAUNCHER_SETTINGS))
 
 
 def actions_of(document: dict[str, Any]) -> set[str]:

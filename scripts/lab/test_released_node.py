@@ -3,10 +3,12 @@
 The lists are in src/test/resources/released/COMMIT/node. Today's scripts and package run in a scratch root.
 """
 
+import re
 import sys
 import unittest
 from pathlib import Path
 
+from report_targets import VARIABLES
 from scratch_root import RELEASED, ScratchRoot
 from support import ROOT, sha256
 
@@ -44,6 +46,8 @@ def failed_calls(root: ScratchRoot, calls: list[str]) -> list[str]:
     for call in calls:
         code, text, command = (part.strip() for part in call.split("|", 2))
         root.write("/calls", "", 0o666)
+        if re.search("/opt/etcd-aws/etcd-aws-(metrics|audit)", command):
+            command = f"$LAB_PYTHON scripts/lab/report_targets.py; export {VARIABLES}; {command}"
         try:
             said = root.run(variables + command, int(code))
             assert text in said + root.read("/calls"), f"the text is missing in:\n{said}"

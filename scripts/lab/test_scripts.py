@@ -6,7 +6,6 @@ import os
 import re
 import shlex
 import tarfile
-import time
 import unittest
 from pathlib import Path
 from typing import Any
@@ -23,8 +22,8 @@ from support import ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 from test_templates import SUM, Rendering, Template
 
 PUBLIC = (
-    "setup", "package", "etcd-aws", "endpoints", "deploy", "destroy", "iam-policy",
-    "systemd/etcd-aws-metrics", "systemd/aws-request", "systemd/etcd-aws-audit", "systemd/etcd-aws-certificates",
+    "setup", "package", "etcd-aws", "deploy", "destroy",
+    "systemd/aws-request", "systemd/etcd-aws-certificates",
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
@@ -41,53 +40,6 @@ class HelpTest(unittest.TestCase):
     def test_everyScriptRefusesUnknownOptions(self) -> None:
         for name in set(PUBLIC) - {"etcd-aws"}:
             run(SCRIPTS / name, "--nonsense", code=2)
-
-
-class EndpointsTest(DirectoryTest):
-    def setUp(self) -> None:
-        super().setUp()
-        members = 'ETCD_INITIAL_CLUSTER="i-1=https://10.0.0.1:2380,i-2=https://[fd00::2]:2380"'
-        self.file = write(self.directory / "etcd-peers", f"ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-2\n{members}\n")
-
-    def endpoints(self, *arguments: str) -> str:
-        return run(SCRIPTS / "endpoints", "--file", self.file, *arguments)
-
-    def test_eachFormatMatchesItsConsumer(self) -> None:
-        joined = "https://10.0.0.1:2379,https://[fd00::2]:2379"
-        self.assertEqual("http://10.0.0.1:4001\nhttp://[fd00::2]:4001\n", self.endpoints("--scheme", "http", "--port", "4001"))
-        self.assertEqual(f"export ETCDCTL_ENDPOINTS={joined}\n", self.endpoints("--format", "etcdctl"))
-        self.assertEqual(f"--etcd-servers={joined}\n", self.endpoints("--format", "kube-apiserver"))
-        self.assertIn("ETCD_GATEWAY_ENDPOINTS=10.0.0.1:2379,[fd00::2]:2379\n", self.endpoints("--format", "env"))
-
-    def test_allFormatsOfThePeersFileThatShellsReadAreUnderstood(self) -> None:
-        content = self.file.read_text()
-        for text in (content, content.replace('"', ""), "".join(f"export {line}\n" for line in content.splitlines())):
-            self.file.write_text(text)
-            self.assertEqual("https://10.0.0.1:2379\nhttps://[fd00::2]:2379\n", self.endpoints())
-
-    def test_aHostilePeersFileRunsNothingInTheShellThatEvaluatesTheEndpoints(self) -> None:
-        trace = self.directory / "trace"
-        for host in (f"$(touch${{IFS}}{trace})", f"`touch {trace}`", f"a;touch {trace};", f"a\ttouch {trace} #", "a&b", "a'b", "a\\b", "-a", "[::1", "ä"):
-            for members in (f"i-1=http://{host}:2380", f"i-1=http://10.0.0.1:2380,i-2=http://{host}:2380"):
-                self.file.write_text(f'ETCD_INITIAL_CLUSTER="{members}"\n')
-                with self.subTest(members):
-                    command = 'set -e; told=$("$0" --format etcdctl --file "$1"); eval "$told"'
-                    self.assertIn("is not a host name or address", run("bash", "-c", command, SCRIPTS / "endpoints", self.file, code=1))
-                    self.assertFalse(trace.exists())
-
-    def test_aFileIsOnlyReplacedIfItWouldChange(self) -> None:
-        target = self.directory / "endpoints"
-        self.endpoints("--write", str(target))
-        before = target.stat()
-        self.endpoints("--write", str(target))
-        self.assertEqual((before.st_ino, before.st_mtime_ns), (target.stat().st_ino, target.stat().st_mtime_ns))
-        self.endpoints("--write", str(target), "--port", "4001")
-        self.assertIn(":4001", target.read_text())
-        self.assertEqual(["endpoints", "etcd-peers"], sorted(os.listdir(self.directory)))
-
-    def test_withoutMembersItFails(self) -> None:
-        self.file.write_text("ETCD_NAME=i-1\n")
-        run(SCRIPTS / "endpoints", "--file", self.file, code=1)
 
 
 class UnitsTest(unittest.TestCase):
@@ -384,27 +336,6 @@ class StackTest(DirectoryTest):
         self.answer_once("get-bucket-location", "echo cn-north-1\nexit")
         self.script("deploy", "stack", "china", self.template, "--upload", "s3://here/a", "--yes")
         self.assertIn("--template-url https://here.s3.cn-north-1.amazonaws.com.cn/a/", self.calls.read_text())
-
-    def test_aFailedTestOfASnapshotAndTheFirstCertificateToExpireCountForTheAlarms(self) -> None:
-        nobody = {"ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9", "ETCD_LISTEN_METRICS_URLS": "http://127.84.0.9:9"}
-        expiry = 'etcd_aws_certificate_expiry_timestamp_seconds{file="%s"} %.9E'
-        told = 'etcd_aws_condition{kind="drill_failed"} 1.0\n' + "\n".join(expiry % (file, time.time() + days * 86400) for file, days in (("ca.pem", 3000), ("node.pem", 20.9), ("x.pem", 300)))
-        self.stub("curl", f"if [[ $* == */metrics ]]; then echo '{told}'; else PATH={os.environ['PATH']} exec curl \"$@\"; fi\n")
-        self.assertIn("BackedUp 0\nCertificateDays 20\n", run(SCRIPTS / "systemd/etcd-aws-metrics", "--print", **self.environment, **nobody))
-
-    def test_auditLinesAreSentAsTheyAreLogged(self) -> None:
-        for call in (["create-log-group"], ["create-log-stream", "--log-stream-name", "audit"]):
-            run("aws", "logs", *call, "--log-group-name", "/etcd-aws/etcd", **self.environment)
-        lines = ['audit {"at":"2026-12-17","why":"it \\\\ ended"}', 'audit {"at":"2026-12-18","members":["ü"]}']
-        entries = [{"MESSAGE": line, "__CURSOR": f"s={number}", "__REALTIME_TIMESTAMP": f"{time.time_ns() // 1000}"} for number, line in enumerate(lines)]
-        self.stub("journalctl", "echo journalctl $* >>%s\ncat <<'END'\n%s\nEND\n" % (self.calls, "\n".join(json.dumps(entry, ensure_ascii=False) for entry in entries)))
-        (self.directory / "curl").unlink()
-        settings = {"AWS_REGION": "us-east-1", "ETCD_AWS_AUDIT_LOG": "/etcd-aws/etcd", "STATE_DIRECTORY": self.directory}
-        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **settings)
-        events = self.aws("logs", "get-log-events", "--log-group-name", "/etcd-aws/etcd", "--log-stream-name", "audit")["events"]
-        self.assertEqual(lines, [event["message"] for event in events])
-        run(SCRIPTS / "systemd/etcd-aws-audit", **self.environment, **settings)
-        self.assertIn("--after-cursor=s=1", self.calls.read_text())
 
     def aws(self, *arguments: str) -> Any:
         return json.loads(run("aws", *arguments, "--output", "json", **self.environment))

@@ -153,24 +153,20 @@ class ProxyTest(NodeTest):
         self.addCleanup(proxy.shutdown)
         self.url = f"http://127.0.0.1:{proxy.server_port}"
         self.root.stub("curl", 'exec /usr/bin/curl "$@" --retry 0')
-        self.root.stub("sleep", "[[ $1 != 60 ]]")
 
     def call(self, command: str, code: int = 0) -> str:
-        variables = aws_cli_settings("https://aws.invalid") | {"AWS_REGION": "us-east-1", "ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9"}
-        variables["ETCD_LISTEN_METRICS_URLS"] = "http://127.84.0.9:9"
+        variables = aws_cli_settings("https://aws.invalid") | {"AWS_REGION": "us-east-1"}
         return self.root.run(f"export {' '.join(f'{name}={value}' for name, value in variables.items())}; {command}", code)
 
     def set_up_node(self) -> None:
         options = "--group etcd --audit-log audit --tls-authority secretsmanager:authority"
         self.call(f"etcd-aws setup {options} --set HTTPS_PROXY={self.url} --set AWS_CA_BUNDLE=/etc/private.pem")
 
-    def test_setupAndTheScriptOfEachUnitCallAwsThroughTheProxy(self) -> None:
+    def test_setupAndTheCertificatesCallAwsThroughTheProxy(self) -> None:
         self.set_up_node()
         self.called.clear()
-        self.root.stub("journalctl", """echo '{"MESSAGE": "audit {}", "__CURSOR": "1", "__REALTIME_TIMESTAMP": "1000"}'""")
-        as_in_the_units = "set -a; . /etc/etcd-aws/audit.env; . /etc/etcd-aws/metrics.env; STATE_DIRECTORY=/root"
-        self.call(f"{as_in_the_units}; cd /opt/etcd-aws; ./etcd-aws-certificates renew; ./etcd-aws-metrics; ./etcd-aws-audit")
-        self.assertEqual(["secretsmanager", "monitoring", "logs"], self.called)
+        self.call("/opt/etcd-aws/etcd-aws-certificates renew")
+        self.assertEqual(["secretsmanager"], self.called)
         self.assertIn(f"HTTPS_PROXY={self.url}\n", self.root.run("etcd-aws --once"))  # the Java stub prints its environment
 
     def test_noProxyAndARemovedProxyApplyAtOnce(self) -> None:
@@ -184,9 +180,9 @@ class ProxyTest(NodeTest):
     def test_noCallToTheMetadataOrToThisNodeUsesAProxy(self) -> None:
         self.set_up_node()
         self.root.stub("curl", "")
-        self.call(f""": >/calls; /opt/etcd-aws/aws-request metadata instance-id; /opt/etcd-aws/etcd-aws-metrics --print
+        self.call(f""": >/calls; /opt/etcd-aws/aws-request metadata instance-id
             (. /opt/etcd-aws/setup; is_ready); (. {CERTIFICATES}; etcd $OWN/v3/auth/status {{}})""")
         self.root.write("/root/metadata", Rendering(Template("etcd-peers"), {}).user_data().partition("request()")[0])
         self.call(". /root/metadata; metadata instance-id")
         calls = re.findall(r"(?m)^curl .*", self.root.read("/calls"))
-        self.assertEqual((9, []), (len(calls), [call for call in calls if "--noproxy *" not in call]))
+        self.assertEqual((6, []), (len(calls), [call for call in calls if "--noproxy *" not in call]))

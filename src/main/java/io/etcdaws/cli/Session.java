@@ -16,6 +16,7 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** One run of a command. It reads the settings and starts actors only if the command needs them, and ends what it started. */
 public final class Session implements AutoCloseable {
@@ -79,6 +80,8 @@ public final class Session implements AutoCloseable {
 
     private ActorSystem<Void> system(Settings used) {
         if (system == null) {
+            LoggerFactory
+                    .getILoggerFactory(); // Otherwise Pekko's threads log while SLF4J starts, and it warns of that.
             system = used.start(Behaviors.empty());
             atEnd(system::terminate);
         }
