@@ -112,7 +112,8 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
                 context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                 clock,
                 Assembly::jittered,
-                listeners.start(context, settings, etcdClient));
+                EarlierSnapshotsWarning.besides(
+                        listeners.start(context, settings, etcdClient), settings, context.getSystem()));
     }
 
     private Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand(ActorContext<?> context) {

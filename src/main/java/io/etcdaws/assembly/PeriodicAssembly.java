@@ -183,6 +183,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
                 seen -> SnapshotStores.open(location, settings, seen, context.getSystem()),
                 seen -> client.snapshot(settings.etcd().endpoint(seen.self().address())),
                 InstantSource.system(),
+                clock,
                 settings.snapshots().interval(),
                 new LocalDrill(client, settings.etcd()::endpoint),
                 this::report);

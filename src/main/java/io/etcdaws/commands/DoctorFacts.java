@@ -17,6 +17,7 @@ import io.etcdaws.model.SnapshotId;
 import io.etcdaws.model.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -80,7 +81,8 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
                         .min(),
                 connections,
                 backups.backups(),
-                backups.lastDrill());
+                backups.lastDrill(),
+                backups.earlier());
     }
 
     /** The metrics of the etcd at an address; empty if it does not report them. */
@@ -113,18 +115,19 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
         }
     }
 
-    private record BackupsSeen(Backups backups, Optional<Instant> lastDrill) {}
+    private record BackupsSeen(Backups backups, Optional<Instant> lastDrill, Optional<EarlierSnapshots> earlier) {}
 
     private BackupsSeen backups(Observation seen) {
         Settings.SnapshotPart part = settings.snapshots();
         if (part.location().isEmpty()) {
-            return new BackupsSeen(Backups.NOT_CONFIGURED, Optional.empty());
+            return new BackupsSeen(Backups.NOT_CONFIGURED, Optional.empty(), Optional.empty());
         }
         URI location = part.location().get();
         Optional<SnapshotId> newest = Optional.empty();
         Optional<Instant> lastDrill = Optional.empty();
         Optional<String> problem = Optional.empty();
         Optional<String> failedDrill = Optional.empty();
+        Optional<EarlierSnapshots> earlier = Optional.empty();
         try {
             Snapshots snapshots = cluster.snapshots(location, seen);
             Instant now = snapshots.now(); // Also proves that this node may write.
@@ -134,11 +137,13 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
                     : snapshots.newest(serving.get().view().id(), now);
             lastDrill = snapshots.lastDrilled().map(SnapshotId::at);
             failedDrill = snapshots.failedDrill();
+            earlier = snapshots.earlier(serving.map(it -> it.view().id()), seen.tag(), now);
         } catch (IOException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
         }
         return new BackupsSeen(
                 Backups.after(Instant.now(), part.interval(), location.toString(), newest, problem, failedDrill),
-                lastDrill);
+                lastDrill,
+                earlier);
     }
 }

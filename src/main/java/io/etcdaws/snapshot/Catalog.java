@@ -3,6 +3,7 @@ package io.etcdaws.snapshot;
 import io.etcdaws.model.SnapshotId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -27,6 +28,11 @@ public record Catalog(List<Snapshot> readable, List<Unreadable> unreadable) {
         return unreadable.stream()
                 .findFirst()
                 .map(first -> new IOException(problems, first.failure().getCause()));
+    }
+
+    /** The revision of each readable snapshot. */
+    Map<SnapshotId, Long> revisions() {
+        return readable.stream().collect(Collectors.toMap(Snapshot::id, Snapshot::revision));
     }
 
     void requireAllReadable() throws IOException {

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
@@ -53,7 +55,7 @@ public record DirectoryStore(Path root) implements SnapshotStore {
                 if (foreign || failure instanceof NoSuchFileException || failure instanceof FileSystemLoopException) {
                     return FileVisitResult.CONTINUE;
                 }
-                throw failure;
+                throw explain("read", failure);
             }
         });
         return names.stream()
@@ -69,6 +71,15 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public Upload create(String name) throws IOException {
+        try {
+            return createFile(name);
+        } catch (FileSystemException e) {
+            throw explain("write", e);
+        }
+    }
+
+    /** The same, but with the file system's own errors: for a directory that is no snapshot location. */
+    Upload createFile(String name) throws IOException {
         Path target = root.resolve(name);
         Path directory = target.resolveSibling("");
         createDirectories(directory);
@@ -128,13 +139,31 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public Instant tryToWrite() throws IOException {
-        createDirectories(root);
-        Path unfinished = Files.createTempFile(root, UNFINISHED, "");
         try {
-            return Files.getLastModifiedTime(unfinished).toInstant();
-        } finally {
-            Files.delete(unfinished);
+            createDirectories(root);
+            Path unfinished = Files.createTempFile(root, UNFINISHED, "");
+            try {
+                return Files.getLastModifiedTime(unfinished).toInstant();
+            } finally {
+                Files.delete(unfinished);
+            }
+        } catch (FileSystemException e) {
+            throw explain("write", e);
         }
+    }
+
+    /** Java's message may only be a path. */
+    IOException explain(String verb, IOException failure) {
+        String why = String.valueOf(failure.getMessage());
+        if (failure instanceof AccessDeniedException) {
+            why = "the user " + System.getProperty("user.name") + " has no permission for " + why
+                    + ". Make that user the owner of the location and all in it, and keep it outside /home and /root";
+        } else if (why.endsWith("Read-only file system")) {
+            why = "it is read-only. If it is mounted for writing, the service's unit protects it: run systemctl edit"
+                    + " etcd-aws, add ReadWritePaths=" + root + " under [Service], and run systemctl restart etcd-aws."
+                    + " The directory must exist";
+        }
+        return new IOException("cannot " + verb + " " + this + ": " + why, failure);
     }
 
     @Override

@@ -2,11 +2,9 @@ package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
-import io.etcdaws.model.SnapshotId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -21,18 +19,13 @@ public final class ImmediateSnapshot {
     /** Blocks until the store has a snapshot with all that the member has now. */
     public static Snapshot save(Snapshots snapshots, Supplier<CompletionStage<MemberSnapshot>> stream)
             throws IOException {
+        // This may be the last copy of the data, which matters more than the growth of etcd's database.
+        SnapshotWriter writer = snapshots.writer().withoutTimeout();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Instant now = snapshots.now();
-            try (MemberSnapshot member = EtcdException.await(stream.get())) {
-                Optional<Snapshot> saved = snapshots.save(member, now, now);
-                if (saved.isEmpty()) {
-                    saved = snapshots
-                            .find(new SnapshotId(member.cluster(), now))
-                            .filter(other -> other.revision() >= member.revision());
-                }
-                if (saved.isPresent()) {
-                    return saved.get();
-                }
+            SnapshotWriter.Result result = writer.save(() -> EtcdException.await(stream.get()), now, now);
+            if (result.lacksNothing()) {
+                return result.snapshot();
             }
             LockSupport.parkNanos(UNTIL_NEXT_NAME.toNanos());
         }

@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
      * @param store opens it, on this node
      * @param member starts a snapshot of this node's member
      * @param clock the wall clock
+     * @param monotonic a clock that never steps
      * @param interval how often one is saved
      * @param drill tries a restore once a week
      * @param backups receives the state after each attempt
@@ -58,6 +61,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
             Function<Observation, SnapshotStore> store,
             Function<Observation, CompletionStage<MemberSnapshot>> member,
             InstantSource clock,
+            InstantSource monotonic,
             Duration interval,
             Drill drill,
             Consumer<Backups> backups) {}
@@ -72,12 +76,18 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     /** How far the store's clock is ahead of this node's. Its time counts, so that all nodes agree when a snapshot is due. */
     private Duration ahead = Duration.ZERO;
 
+    private List<SnapshotId> known = List.of();
+    private boolean lookedForEarlier;
+
+    // On the monotonic clock.
+    private Instant sawNewAt;
     private Instant nextAttempt = Instant.MIN;
     private Instant nextDrill = Instant.MIN;
 
     private SnapshotKeeper(ActorContext<Command> context, Parts parts) {
         super(context);
         this.parts = parts;
+        this.sawNewAt = parts.monotonic().instant();
     }
 
     /** A keeper that has not read the store yet. */
@@ -103,14 +113,11 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     }
 
     private Behavior<Command> onObserved(Observed message) {
-        Instant here = parts.clock().instant();
-        if (isUpToDate(now()) || here.isBefore(nextAttempt)) {
-            return this;
-        }
+        Instant here = parts.monotonic().instant();
         Observation seen = message.observation();
         Optional<ClusterId> cluster = SeenCluster.in(seen).map(it -> it.view().id());
         SnapshotTurn turn = SnapshotTurn.of(seen);
-        if (cluster.isEmpty() || !turn.hasCome(now(), parts.interval())) {
+        if (cluster.isEmpty() || here.isBefore(nextAttempt) || !isDue(turn, now())) {
             return this;
         }
         nextAttempt = here.plus(parts.interval().dividedBy(10));
@@ -122,7 +129,10 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         } catch (IOException | RuntimeException e) {
             logFailure(e);
         }
-        report(Backups.after(now(), parts.interval(), parts.location(), newest, problem, failedDrill));
+        // After a clock has stepped back, the newest snapshot is older than its name says.
+        Instant notBefore = newest.map(it -> it.at().plus(sinceNew())).orElse(Instant.MIN);
+        Instant now = Collections.max(List.of(now(), notBefore));
+        report(Backups.after(now, parts.interval(), parts.location(), newest, problem, failedDrill));
         return this;
     }
 
@@ -138,6 +148,15 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         parts.backups().accept(backups);
     }
 
+    private boolean isDue(SnapshotTurn turn, Instant now) {
+        return (!isUpToDate(now) && turn.hasCome(now, parts.interval()))
+                || turn.isOverdue(sinceNew(), parts.interval());
+    }
+
+    private Duration sinceNew() {
+        return Duration.between(sawNewAt, parts.monotonic().instant());
+    }
+
     /** Whether the snapshot that was due last exists, as far as this node knows. */
     private boolean isUpToDate(Instant now) {
         Instant due = SnapshotTurn.lastDue(now, parts.interval());
@@ -148,17 +167,32 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
             throws IOException {
         ahead = Duration.between(parts.clock().instant(), snapshots.now());
         Instant now = now();
-        newest = snapshots.newest(cluster, now);
+        look(snapshots, cluster, now);
         failedDrill = snapshots.failedDrill();
-        if (isUpToDate(now) || !turn.hasCome(now, parts.interval()) || !turn.eligible()) {
+        if (!isDue(turn, now) || !turn.eligible()) {
             return;
         }
         Optional<Snapshot> saved = save(snapshots, seen, now);
-        newest = snapshots.newest(cluster, now);
+        look(snapshots, cluster, now());
+        if (!lookedForEarlier) {
+            snapshots.earlier(Optional.of(cluster), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
+            lookedForEarlier = true;
+        }
         if (saved.isPresent()) {
             drill(snapshots, saved.get(), seen, now);
             prune(snapshots, now);
         }
+    }
+
+    private void look(Snapshots snapshots, ClusterId cluster, Instant now) throws IOException {
+        List<SnapshotId> listed = snapshots.list().stream()
+                .filter(id -> id.cluster().equals(cluster))
+                .toList();
+        if (!known.containsAll(listed)) {
+            sawNewAt = parts.monotonic().instant();
+        }
+        known = listed;
+        newest = snapshots.newest(listed.stream(), now);
     }
 
     /** A store may refuse to delete, for example while it must retain its files. The backups are good nevertheless. */
@@ -176,11 +210,19 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     }
 
     private Optional<Snapshot> save(Snapshots snapshots, Observation seen, Instant now) throws IOException {
-        Optional<Snapshot> saved = snapshots.saveFrom(
-                () -> EtcdException.await(parts.member().apply(seen)),
-                SnapshotTurn.lastDue(now, parts.interval()),
-                now);
-        String took = Describe.duration(Duration.between(now, now()));
+        Instant start = parts.monotonic().instant();
+        Instant at = SnapshotTurn.lastDue(now, parts.interval());
+        if (isUpToDate(now)) {
+            log.warn(
+                    "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
+                            + " because there was none for {}",
+                    Describe.duration(sinceNew()));
+            at = now;
+        }
+        Optional<Snapshot> saved =
+                snapshots.saveFrom(() -> EtcdException.await(parts.member().apply(seen)), at, now);
+        String took =
+                Describe.duration(Duration.between(start, parts.monotonic().instant()));
         saved.ifPresentOrElse(
                 it -> log.info("saved snapshot {} (revision {}) in {}", it.id(), it.revision(), took),
                 () -> log.info("another node has just saved this snapshot"));
@@ -189,14 +231,18 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
 
     /** Once a week, by whichever node saves a snapshot then: so the cluster still has the history to compare with. */
     private void drill(Snapshots snapshots, Snapshot snapshot, Observation seen, Instant now) throws IOException {
-        if (now.isBefore(nextDrill)) {
+        Instant here = parts.monotonic().instant();
+        if (here.isBefore(nextDrill)) {
             return;
         }
-        Optional<Instant> due = snapshots.lastDrilled().map(last -> last.at().plus(BETWEEN_DRILLS));
+        Optional<Instant> due = snapshots
+                .lastDrilled()
+                .filter(last -> !last.at().isAfter(now))
+                .map(last -> last.at().plus(BETWEEN_DRILLS));
         if (due.filter(now::isBefore).isPresent()) {
             return;
         }
-        nextDrill = now.plus(AFTER_FAILED_DRILL);
+        nextDrill = here.plus(AFTER_FAILED_DRILL);
         try {
             log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
         } catch (Drill.Skipped e) {

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.backup.Retention;
-import io.etcdaws.snapshot.Snapshot.SnapshotMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
@@ -25,8 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of one auto scaling group. Below its location, the store holds two files for each:
@@ -40,15 +39,13 @@ import org.slf4j.LoggerFactory;
  * since, {@code GROUP/CLUSTER/TIME.failed} says why.
  */
 public final class Snapshots {
-    private static final String DATA = ".db.gz";
-    private static final String DESCRIPTION = ".json";
+    static final String DATA = ".db.gz";
+    static final String DESCRIPTION = ".json";
     private static final String DRILLED = ".drilled";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
             Comparator.comparing(SnapshotId::at).reversed().thenComparing(SnapshotId::toString);
     private static final Pattern ENCODED = Pattern.compile("(?:[\\w.*+-]|%[0-9A-F]{2})++");
-    private static final int MOST_UPLOADS = 3;
-    private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
     private final SnapshotStore store;
     private final String prefix;
@@ -104,15 +101,16 @@ public final class Snapshots {
         return newest(ids(DESCRIPTION::equals), now);
     }
 
-    private Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
-        return ids.filter(id -> !id.at().isAfter(now)).filter(this::isReadable).findFirst();
+    Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
+        return ids.filter(id -> !id.at().isAfter(now) && readable(id).isPresent())
+                .findFirst();
     }
 
-    private boolean isReadable(SnapshotId id) {
+    Optional<Snapshot> readable(SnapshotId id) {
         try {
-            return find(id).isPresent();
+            return find(id);
         } catch (IOException e) {
-            return false; // prune reports it.
+            return Optional.empty(); // prune reports it.
         }
     }
 
@@ -175,84 +173,50 @@ public final class Snapshots {
         MemberSnapshot open() throws E;
     }
 
-    /** Like {@link #save}, but starts again if the store loses the upload. That needs a new stream, because the data is not kept. */
+    /**
+     * Saves what a member streams.
+     *
+     * @param at the time in the snapshot's name. It gets a later one if an incomplete snapshot has that name
+     * @param now when it is taken
+     * @return what was saved; empty if there is a complete snapshot of that name, such as one that another node has just saved
+     */
     public <E extends Exception> Optional<Snapshot> saveFrom(Origin<E> origin, Instant at, Instant now)
             throws IOException, E {
-        for (int uploads = 1; ; uploads++) {
-            try (MemberSnapshot member = origin.open()) {
-                return save(member, at, now);
-            } catch (SnapshotStore.UploadLost e) {
-                if (uploads == MOST_UPLOADS) {
-                    throw new IOException(
-                            e.getMessage() + ". The store has discarded " + uploads + " uploads in a row."
-                                    + " Check for another program that deletes files or aborts uploads there",
-                            e.getCause());
-                }
-                log.warn("{}; the upload starts again", e.getMessage());
-            }
-        }
+        SnapshotWriter.Result result = writer().save(origin, at, now);
+        return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
     }
 
-    /**
-     * Saves what a member streams. Nothing is left behind if the stream breaks or its checksum does not match.
-     *
-     * @param at the time in the snapshot's name
-     * @param now when it is taken
-     * @return what was saved; empty if there is a snapshot of that name, such as one that another node has just saved
-     */
-    Optional<Snapshot> save(MemberSnapshot member, Instant at, Instant now) throws IOException {
-        SnapshotId id = new SnapshotId(member.cluster(), at);
-        CheckedSnapshot data = CheckedSnapshot.of(member);
-        try (SnapshotStore.Upload upload = store.create(prefix + id + DATA);
-                ParallelGzip compressed = new ParallelGzip(upload)) {
-            data.transferTo(compressed);
-            compressed.finish();
-            if (!upload.commit()) {
-                return Optional.empty();
-            }
-        }
-        Snapshot saved = new Snapshot(
-                id,
-                now,
-                member.revision(),
-                data.databaseSize(),
-                data.sha256(),
-                member.version(),
-                member.members().stream()
-                        .map(it -> new SnapshotMember(
-                                it.name(), it.peerUrls().get(0).text()))
-                        .toList());
-        write(prefix + id + DESCRIPTION, saved.toJson());
-        return Optional.of(saved);
-    }
-
-    private void write(String name, String text) throws IOException {
-        try (SnapshotStore.Upload file = store.create(name)) {
-            file.write(text.getBytes(UTF_8));
-            file.commit();
-        }
+    SnapshotWriter writer() {
+        return new SnapshotWriter(this, store, prefix, Spool.Limits.USUAL);
     }
 
     /** Saves what a member streams in a single new file, as {@code etcdctl snapshot save} does. */
     public static void saveFile(MemberSnapshot member, Path file) throws IOException {
         Path absolute = file.toAbsolutePath();
-        SnapshotStore directory = new DirectoryStore(absolute.resolveSibling(""));
-        try (SnapshotStore.Upload upload = directory.create(String.valueOf(absolute.getFileName()))) {
-            CheckedSnapshot.of(member).transferTo(upload);
+        DirectoryStore directory = new DirectoryStore(absolute.resolveSibling(""));
+        try (Spool spool = Spool.start(member, Spool.Limits.USUAL, CheckedSnapshot.of(member)::transferTo);
+                SnapshotStore.Upload upload = directory.createFile(String.valueOf(absolute.getFileName()))) {
+            spool.transferTo(upload);
             if (!upload.commit()) {
                 throw new FileAlreadyExistsException(file + " exists; name a new file");
             }
         }
     }
 
+    /** The snapshots that an earlier group of this name has left, if the cluster that serves or forms now began without their data. */
+    public Optional<EarlierSnapshots> earlier(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
+            throws IOException {
+        return EarlierSnapshots.mayExist(list(), serving, tag, now)
+                ? EarlierSnapshots.among(catalog().revisions(), serving)
+                : Optional.empty();
+    }
+
     /** The snapshots that are no longer needed. */
     public List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
-        List<SnapshotId> readable =
-                catalog.readable().stream().map(Snapshot::id).toList();
         List<SnapshotId> notUnderstood = Stream.concat(
                         catalog.unreadable().stream().map(Catalog.Unreadable::id), ids(Snapshots::isUnknown))
                 .toList();
-        return Retention.unneeded(readable, ids(DATA::equals).toList(), notUnderstood, now).stream()
+        return Retention.unneeded(catalog.revisions(), ids(DATA::equals).toList(), notUnderstood, now).stream()
                 .sorted(NEWEST_FIRST)
                 .toList();
     }
@@ -329,7 +293,7 @@ public final class Snapshots {
     }
 
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
-        write(prefix + id + kind, text + "\n");
+        writer().writeText(id + kind, text + "\n");
         for (String ending : replaced) {
             for (SnapshotId old : ids(ending::equals).toList()) {
                 if (!(old.equals(id) && ending.equals(kind))) {

@@ -10,14 +10,11 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.backup.Backups;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keeper runs on the node of a cluster's only member. */
@@ -39,7 +37,8 @@ class SnapshotKeeperTest {
     private Duration clockAhead = Duration.ZERO;
     private boolean etcdAnswers = true;
     private boolean canBeRestored = true;
-    private boolean canDelete = true;
+    private Duration storeAhead = Duration.ZERO;
+    private FaultyStore store;
     private int streams;
     private final List<String> drilled = new ArrayList<>();
     private final List<Backups> told = new ArrayList<>();
@@ -48,13 +47,15 @@ class SnapshotKeeperTest {
 
     @BeforeEach
     void start() {
-        SnapshotStore store = new RetainingStore();
+        store = new FaultyStore(directory);
+        store.clock = () -> now.plus(storeAhead);
         snapshots = Snapshots.of(store, "etcd");
         keeper = BehaviorTestKit.create(SnapshotKeeper.create(new SnapshotKeeper.Parts(
                 store.toString(),
                 seen -> store,
                 seen -> stream(),
                 () -> now.plus(clockAhead),
+                () -> now,
                 Duration.ofMinutes(30),
                 this::drill,
                 told::add)));
@@ -82,10 +83,54 @@ class SnapshotKeeperTest {
         savesOneSnapshotInEachInterval();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false, false", "1, true, false", "1, true, true", "9600, true, false"})
+    void goesOnAfterTheClockStepsBack(int hours, boolean ofStoreToo, boolean restarts) throws IOException {
+        rounds(120, Duration.ofMinutes(1));
+        if (restarts) {
+            start();
+        }
+        clockAhead = Duration.ofHours(-hours);
+        storeAhead = ofStoreToo ? clockAhead : Duration.ZERO;
+
+        for (int i = 0; i < 4; i++) {
+            int before = streams;
+            rounds(34, Duration.ofMinutes(1));
+            assertTrue(streams > before && streams <= before + 2, streams + " after " + before);
+            assertTrue(snapshots.list().size() == streams || hours > 24, "each stream was saved");
+        }
+    }
+
+    @Test
+    void reportsFailingBackupsInTimeAfterTheClockSteppedBack() {
+        rounds(120, Duration.ofMinutes(1));
+        clockAhead = Duration.ofHours(-1);
+        storeAhead = clockAhead;
+        store.create = name -> {
+            throw new IOException("the disk is full");
+        };
+
+        rounds(90, Duration.ofMinutes(1));
+
+        assertEquals(
+                Condition.Kind.BACKUPS_FAILING,
+                told.get(told.size() - 1).condition().orElseThrow().kind());
+    }
+
+    @Test
+    void theIntervalHasASnapshotAlthoughADescriptionWasNotWritten() throws IOException {
+        store.failOnce(".json", new IOException("503"));
+
+        rounds(10, Duration.ofMinutes(1));
+
+        assertEquals("[c1/2026-01-01T121300Z]", snapshots.list().toString());
+        assertEquals(Optional.empty(), told.get(told.size() - 1).condition());
+    }
+
     @Test
     void leavesItToANodeThatHasSavedOne() throws IOException {
         Instant due = Instant.parse("2026-01-01T12:00:00Z");
-        snapshots.save(member(), due, due);
+        snapshots.saveFrom(() -> member(), due, due);
 
         round();
 
@@ -96,7 +141,7 @@ class SnapshotKeeperTest {
     @Test
     void aSnapshotOfANodeWhoseClockWasAheadStopsNoOthers() throws IOException {
         Instant ahead = now.plus(Duration.ofDays(400));
-        snapshots.save(member(), ahead, ahead);
+        snapshots.saveFrom(() -> member(), ahead, ahead);
 
         round();
 
@@ -128,7 +173,9 @@ class SnapshotKeeperTest {
 
     @Test
     void backupsAreGoodAlsoIfTheStoreRefusesToDelete() throws IOException {
-        canDelete = false;
+        store.delete = name -> {
+            throw new IOException("s3:DeleteObject was denied");
+        };
         rounds(15, Duration.ofDays(1));
 
         assertEquals(15, snapshots.list().size());
@@ -182,9 +229,7 @@ class SnapshotKeeperTest {
     }
 
     private static MemberSnapshot member() {
-        // The SHA-256 of an empty database.
-        byte[] hash = HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
-        return new MemberSnapshot(Samples.CLUSTER, List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(hash));
+        return FaultyStore.member(42, new byte[0]);
     }
 
     private Observation observation() {
@@ -194,41 +239,5 @@ class SnapshotKeeperTest {
                 Samples.group(Samples.instance(1)),
                 DataDirectory.UNIDENTIFIED,
                 Map.of(Samples.SELF.address(), Samples.serving(1, Samples.A)));
-    }
-
-    /** A store that can be set to refuse deletions. */
-    private final class RetainingStore implements SnapshotStore {
-        private final SnapshotStore files = new DirectoryStore(directory);
-
-        @Override
-        public List<String> list(String prefix) throws IOException {
-            return files.list(prefix);
-        }
-
-        @Override
-        public InputStream open(String name) throws IOException {
-            return files.open(name);
-        }
-
-        @Override
-        public Upload create(String name) throws IOException {
-            return files.create(name);
-        }
-
-        @Override
-        public Instant tryToWrite() {
-            return now;
-        }
-
-        @Override
-        public void delete(String name) throws IOException {
-            if (!canDelete) {
-                throw new IOException("s3:DeleteObject was denied");
-            }
-            files.delete(name);
-        }
-
-        @Override
-        public void close() {}
     }
 }

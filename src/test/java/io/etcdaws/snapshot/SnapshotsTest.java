@@ -18,11 +18,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,11 +33,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotsTest {
     private static final SnapshotId ID =
@@ -126,9 +131,43 @@ class SnapshotsTest {
     void keepsTheFirstOfTwoSnapshotsWithOneName() throws IOException {
         Snapshot first = save(snapshots, CONTENT, 0);
 
-        assertEquals(Optional.empty(), snapshots.save(member(streamed(new byte[7])), ID.at(), Instant.MAX));
+        assertEquals(Optional.empty(), snapshots.saveFrom(() -> member(streamed(new byte[7])), ID.at(), Instant.MAX));
 
         assertEquals(Optional.of(first), snapshots.find(ID));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".json", ".db.gz"})
+    void takesAnotherNameIfHalfASnapshotHasIt(String missing) throws IOException {
+        save(snapshots, new byte[7], 0);
+        store.delete("group/" + ID + missing);
+
+        Snapshot saved = save(snapshots, CONTENT, 0);
+
+        assertEquals(ID.at().plusSeconds(1), saved.id().at());
+        assertEquals(saved, snapshots.catalog().readable().get(0));
+        try (InputStream data = snapshots.open(saved)) {
+            assertArrayEquals(streamed(CONTENT), data.readAllBytes());
+        }
+    }
+
+    @Test
+    void namesTheFixOfADirectoryThatItCannotWrite() {
+        IOException readOnly = store.explain("write", new FileSystemException("/x", null, "Read-only file system"));
+        IOException denied = store.explain("write", new AccessDeniedException("/x"));
+
+        assertTrue(String.valueOf(readOnly.getMessage()).contains("ReadWritePaths=" + directory + " "));
+        assertTrue(String.valueOf(denied.getMessage()).contains("has no permission for /x. Make that user the owner"));
+    }
+
+    /** This only proves something if the user is not root. */
+    @Test
+    void anUnreadableLostAndFoundHidesNothing() throws IOException {
+        Files.createDirectory(directory.resolve("lost+found"), PosixFilePermissions.asFileAttribute(Set.of()));
+        save(snapshots, CONTENT, 0);
+
+        assertEquals(List.of(ID), snapshots.list());
+        assertEquals(List.of("group"), Snapshots.groups(store));
     }
 
     @Test
@@ -136,7 +175,7 @@ class SnapshotsTest {
         byte[] flipped = streamed(CONTENT);
         flipped[4711] ^= 1;
         for (byte[] data : List.of(flipped, Arrays.copyOf(streamed(CONTENT), 5000), new byte[0])) {
-            assertThrows(IOException.class, () -> snapshots.save(member(data), ID.at(), ID.at()));
+            assertThrows(IOException.class, () -> snapshots.saveFrom(() -> member(data), ID.at(), ID.at()));
         }
         Path file = directory.resolve("some.db");
         assertThrows(IOException.class, () -> Snapshots.saveFile(member(flipped), file));
@@ -350,7 +389,7 @@ class SnapshotsTest {
 
     private static Snapshot save(Snapshots in, byte[] content, int daysAgo) throws IOException {
         Instant at = ID.at().minus(Duration.ofDays(daysAgo));
-        return in.save(member(streamed(content)), at, at).orElseThrow();
+        return in.saveFrom(() -> member(streamed(content)), at, at).orElseThrow();
     }
 
     private String assertUnreadable(Snapshot snapshot) {

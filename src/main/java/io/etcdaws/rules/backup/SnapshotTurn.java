@@ -56,4 +56,13 @@ public record SnapshotTurn(int rank, boolean eligible) {
         Instant turn = lastDue(now, interval).plus(interval.dividedBy(10).multipliedBy(rank));
         return !now.isBefore(turn);
     }
+
+    /**
+     * Whether this node should save one whatever time it is, because a clock has stepped back.
+     *
+     * @param sinceLast on the monotonic clock, since this node saw a new snapshot
+     */
+    public boolean isOverdue(Duration sinceLast, Duration interval) {
+        return sinceLast.compareTo(interval.plus(interval.dividedBy(10).multipliedBy(rank + 1L))) >= 0;
+    }
 }

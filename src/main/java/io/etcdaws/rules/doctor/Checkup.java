@@ -19,6 +19,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.maintenance.Defragmentation;
 import io.etcdaws.rules.membership.OwnData;
 import io.etcdaws.rules.membership.UnreadableMembers;
@@ -47,6 +48,7 @@ public final class Checkup {
      * @param quota of the databases
      * @param connections the members that each member is connected to, as its own metrics say
      * @param lastDrill when a snapshot was last restored in a drill
+     * @param earlier snapshots with data that the cluster lacks
      */
     public record Facts(
             Instant now,
@@ -59,7 +61,8 @@ public final class Checkup {
             OptionalLong quota,
             Map<MemberId, Set<MemberId>> connections,
             Backups backups,
-            Optional<Instant> lastDrill) {}
+            Optional<Instant> lastDrill,
+            Optional<EarlierSnapshots> earlier) {}
 
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
@@ -276,6 +279,7 @@ public final class Checkup {
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
         }
+        facts.earlier().ifPresent(earlier -> fail("snapshots", earlier.finding(), earlier.fix()));
         end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
         Instant drill = facts.lastDrill().orElse(null);
         boolean recent = drill != null && drill.plus(MOST_WITHOUT_DRILL).isAfter(facts.now());

@@ -1,6 +1,7 @@
 package io.etcdaws.rules.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.ClusterId;
@@ -10,8 +11,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.WeekFields;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,8 +37,13 @@ class RetentionTest {
 
     @Test
     void keepsTheNewestThreeHoweverOldTheyAre() {
-        Set<SnapshotId> all =
-                Set.of(of(CLUSTER, 0), of(CLUSTER, 1), of(CLUSTER, 2), of(CLUSTER, 3), of(SUCCESSOR, 9999));
+        Set<SnapshotId> all = Set.of(
+                of(CLUSTER, 0),
+                of(CLUSTER, 1),
+                of(CLUSTER, 2),
+                of(CLUSTER, 3),
+                of(SUCCESSOR, 9000),
+                of(SUCCESSOR, 9999));
 
         assertEquals(Set.of(of(CLUSTER, 0)), Retention.expired(all));
     }
@@ -77,6 +85,33 @@ class RetentionTest {
             assertKeepsLast(ever, kept, next.at(), Duration.ofDays(28), RetentionTest::week);
             assertTrue(kept.size() <= 49 + 7 + 4 + 3, () -> "too many: " + new TreeSet<>(times(kept)));
         }
+    }
+
+    @Test
+    void keepsTheHighestRevisionWhileALaggingMemberSavesLaterSnapshots() {
+        Map<SnapshotId, Long> kept = new HashMap<>(Map.of(of(CLUSTER, 0), 90L, of(CLUSTER, 1), 100L));
+        for (int hour = 2; hour < 40 * 24; hour++) {
+            SnapshotId next = of(CLUSTER, hour);
+            kept.put(next, 95L);
+            kept.keySet().removeAll(Retention.unneeded(kept, List.of(), List.of(), next.at()));
+        }
+
+        assertTrue(kept.containsKey(of(CLUSTER, 1)));
+        assertFalse(kept.containsKey(of(CLUSTER, 0)));
+    }
+
+    @Test
+    void aNewClusterDeletesNothingOfTheEarlierOneForThreeWeeks() {
+        Set<SnapshotId> kept = afterHours(40 * 24, 1, CLUSTER, Set.of());
+        Set<SnapshotId> earlier = Set.copyOf(kept);
+        int created = 100 * 24;
+        for (int hour = 0; hour < 29 * 24; hour++) {
+            kept.add(of(SUCCESSOR, created + hour));
+            kept.removeAll(Retention.expired(kept));
+            assertTrue(hour >= 21 * 24 || kept.containsAll(earlier), "after hour " + hour);
+        }
+
+        assertEquals(3, earlier.stream().filter(kept::contains).count());
     }
 
     @Test

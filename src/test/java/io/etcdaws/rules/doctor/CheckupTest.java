@@ -9,6 +9,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.doctor.Checkup.Facts;
 import io.etcdaws.rules.membership.Scene;
 import java.time.Duration;
@@ -42,6 +43,7 @@ class CheckupTest {
     private Optional<String> problem = Optional.empty();
     private Optional<String> failedDrill = Optional.empty();
     private Map<MemberId, Set<MemberId>> connections = Map.of();
+    private Optional<EarlierSnapshots> earlier = Optional.empty();
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
 
     private static Scene scene() {
@@ -66,7 +68,8 @@ class CheckupTest {
                 OptionalLong.of(quota),
                 connections,
                 Backups.after(NOW, Duration.ofMinutes(30), "s3://backups", newest, problem, failedDrill),
-                Optional.of(lastDrill));
+                Optional.of(lastDrill),
+                earlier);
         return Checkup.of(scene.observation(), scene.policy(), facts).stream()
                 .filter(check -> !check.holds())
                 .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
@@ -84,6 +87,12 @@ class CheckupTest {
     @Test
     void findsNothingInAHealthyCluster() {
         assertEquals(List.of(), failing(scene()));
+    }
+
+    @Test
+    void namesTheSnapshotsOfAnEarlierGroup() {
+        earlier = SnapshotId.parse("a1/2025-12-01T113000Z").map(id -> new EarlierSnapshots(id, 500));
+        assertFails(scene(), "snapshots: etcd-aws snapshot restore a1/2025-12-01T113000Z");
     }
 
     @Test

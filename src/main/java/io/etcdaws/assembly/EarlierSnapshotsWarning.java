@@ -1,0 +1,68 @@
+package io.etcdaws.assembly;
+
+import io.etcdaws.config.Settings;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.ReconcileSettings.Mode;
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.rules.membership.Rule;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns before an empty cluster forms in a group that has snapshots. No round waits for it, because the store may be down. */
+final class EarlierSnapshotsWarning implements RoundListener {
+    private static final Logger log = LoggerFactory.getLogger(EarlierSnapshotsWarning.class);
+
+    private final Settings settings;
+    private final ActorSystem<?> system;
+    private boolean started;
+
+    private EarlierSnapshotsWarning(Settings settings, ActorSystem<?> system) {
+        this.settings = settings;
+        this.system = system;
+    }
+
+    /** Adds the warning to a run that may form a cluster. */
+    static RoundListener besides(RoundListener other, Settings settings, ActorSystem<?> system) {
+        return settings.snapshots().location().isEmpty() || settings.reconcile().mode() == Mode.PLAN
+                ? other
+                : RoundListener.all(List.of(other, new EarlierSnapshotsWarning(settings, system)));
+    }
+
+    @Override
+    public void ended(Round round) {
+        if (started
+                || round.decision()
+                        .filter(it -> it.reason().rule() == Rule.FORM_NEW_CLUSTER)
+                        .isEmpty()) {
+            return;
+        }
+        round.observation().filter(seen -> seen.tag().isEmpty()).ifPresent(seen -> {
+            started = true;
+            // Not on a dispatcher: the end of the actor system would wait for it.
+            Thread thread = new Thread(() -> look(seen), "earlier-snapshots");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    private void look(Observation seen) {
+        URI location = settings.snapshots().location().orElseThrow();
+        try (SnapshotStore store = SnapshotStores.open(location, settings, seen, system)) {
+            Snapshots.of(store, seen.group().name())
+                    .earlier(Optional.empty(), seen.tag(), Instant.now())
+                    .ifPresent(earlier -> log.warn("this group is about to form an empty cluster: {}", earlier));
+        } catch (IOException | RuntimeException e) {
+            // The keeper of the snapshots reports a store that fails, and looks again.
+            log.debug("cannot look for earlier snapshots in {}", location, e);
+        }
+    }
+}

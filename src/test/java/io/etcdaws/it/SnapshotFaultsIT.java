@@ -1,0 +1,127 @@
+package io.etcdaws.it;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.snapshot.Snapshot;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Snapshots of a real etcd, with a bucket that is slow or silent, and with a location that an earlier group has used. */
+class SnapshotFaultsIT extends WholeProgramTest {
+    private static final int MEGABYTE = 1_000_000;
+    private static final Duration TIME_TO_WRITE = Duration.ofSeconds(10);
+
+    private final CompletableFuture<Void> requestHeld = new CompletableFuture<>();
+    private final CompletableFuture<Void> bucketGoesOn = new CompletableFuture<>();
+    private final HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+    SnapshotFaultsIT() throws IOException {
+        bucket.createContext("/", this::answer);
+        bucket.start();
+    }
+
+    @AfterEach
+    void stopBucket() {
+        bucketGoesOn.complete(null);
+        bucket.stop(0);
+    }
+
+    /** Accepts every upload, but holds each part and each listing. */
+    private void answer(HttpExchange exchange) throws IOException {
+        exchange.getRequestBody().readAllBytes();
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
+        if (query.contains("partNumber") || query.contains("list-type")) {
+            requestHeld.complete(null);
+            bucketGoesOn.join();
+        }
+        byte[] body = (exchange.getRequestMethod().equals("POST") ? "<R><UploadId>1</UploadId><ETag>1</ETag></R>" : "")
+                .getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    private LabNode usingBucket(LabNode node) {
+        return node.with("ETCD_AWS_SNAPSHOT_LOCATION", "s3://slow/etcd")
+                .with(
+                        "ETCD_AWS_SNAPSHOT_ENDPOINT",
+                        "http://127.0.0.1:" + bucket.getAddress().getPort())
+                .with("AWS_ACCESS_KEY_ID", "lab")
+                .with("AWS_SECRET_ACCESS_KEY", "lab");
+    }
+
+    /** etcd commits each write by itself here, so that its database would grow as much in seconds as it does in a minute. */
+    @Test
+    void aSlowBucketDoesNotFillTheDatabase() {
+        LabGroup group =
+                groupOf(1, Etcd.CURRENT, "--quota-backend-bytes=" + 60 * MEGABYTE, "--backend-batch-interval=10ms");
+        LabNode node = usingBucket(group.serving().node(0));
+        byte[] value = new byte[MEGABYTE];
+        for (int key = 0; key < 42; key++) {
+            new Random(key).nextBytes(value);
+            assertTrue(EtcdGateway.put(node, "large/" + key, value, TIME_TO_WRITE));
+        }
+
+        var save = node.start("snapshot", "save");
+        Awaitility.await("the first part").until(requestHeld::isDone);
+        for (int write = 0; write < 1500; write++) {
+            assertTrue(EtcdGateway.put(node, "small", new byte[100], TIME_TO_WRITE), "write " + write + " was refused");
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+        bucketGoesOn.complete(null);
+
+        String saved = save.await(Duration.ofMinutes(1)).succeeded();
+        assertTrue(saved.contains("revision 43,"), saved);
+    }
+
+    @Test
+    void aSilentBucketDoesNotDelayTheFirstStart() {
+        LabNode node = usingBucket(groupOf(1).node(0));
+        node.with("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "5s");
+
+        Result once = node.run("--once");
+
+        once.succeeded();
+        assertTrue(requestHeld.isDone(), "it has asked the bucket");
+        assertTrue(once.took().toSeconds() < 20, once::toString);
+        assertFalse(once.stderr().contains("WARN") || once.stderr().contains("ERROR"), once::toString);
+    }
+
+    @Test
+    void namesTheSnapshotsOfAnEarlierGroupBeforeAClusterFormsAndInDoctor(@TempDir Path location) throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = group.node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + location);
+        SnapshotId id = SnapshotId.parse("a1/2026-01-01T120000Z").orElseThrow();
+        Path description = location.resolve(group.name() + "/" + id + ".json");
+        Files.createDirectories(description.getParent());
+        Files.writeString(description, new Snapshot(id, id.at(), 500, 0, "", "3.5.16", List.of()).toJson());
+        String advice = "etcd-aws snapshot restore " + id + " --replace";
+
+        String log = node.run("--once").stderr();
+        node.startEtcd();
+        LabGroup.awaitHealthy(List.of(node));
+
+        assertTrue(log.contains("about to form an empty cluster") && log.contains(advice), log);
+        Result doctor = node.run("doctor");
+        assertTrue(doctor.stdout().contains(advice), doctor::toString);
+    }
+}
