@@ -145,6 +145,20 @@
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
+      <artifactId>cloudformation</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
       <artifactId>cloudwatch</artifactId>
       <exclusions>
         <exclusion>
@@ -616,7 +630,7 @@
                   <jvmarg value="-XX:+UseSerialGC"/>
                   <!-- S3's client sets options of any request, so ProGuard would keep all calls of each service, 700 for EC2 alone. This leaves out those that are not used. -->
                   <arg value="-injars"/>
-                  <arg value="${project.build.directory}/whole.jar(software/amazon/awssdk/services/ec2/model/Ec2Re*,software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,software/amazon/awssdk/services/ec2/model/*SpecificationRe*,software/amazon/awssdk/services/ec2/model/EnaSrd*,software/amazon/awssdk/services/ec2/model/*OptionsRe*,software/amazon/awssdk/services/ec2/model/OperatorRe*,software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,!software/amazon/awssdk/services/ec2/model/*Request*,!software/amazon/awssdk/services/ec2/model/*Response*,software/amazon/awssdk/services/ssm/model/SsmRe*,software/amazon/awssdk/services/ssm/model/GetParameterRe*,!software/amazon/awssdk/services/ssm/model/*Request*,!software/amazon/awssdk/services/ssm/model/*Response*,software/amazon/awssdk/services/cloudwatch/model/CloudWatchRe*,software/amazon/awssdk/services/cloudwatch/model/PutMetricDataRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CloudWatchLogsRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CreateLogStreamRe*,software/amazon/awssdk/services/cloudwatchlogs/model/PutLogEventsRe*,!software/amazon/awssdk/services/cloudwatch*/model/*Request.class,!software/amazon/awssdk/services/cloudwatch*/model/*Request$*,!software/amazon/awssdk/services/cloudwatch*/model/*Response*,**)"/>
+                  <arg value="${project.build.directory}/whole.jar(software/amazon/awssdk/services/ec2/model/Ec2Re*,software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,software/amazon/awssdk/services/ec2/model/*SpecificationRe*,software/amazon/awssdk/services/ec2/model/EnaSrd*,software/amazon/awssdk/services/ec2/model/*OptionsRe*,software/amazon/awssdk/services/ec2/model/OperatorRe*,software/amazon/awssdk/services/ec2/model/CapacityReservationTargetRe*,!software/amazon/awssdk/services/ec2/model/*Request*,!software/amazon/awssdk/services/ec2/model/*Response*,software/amazon/awssdk/services/ssm/model/SsmRe*,software/amazon/awssdk/services/ssm/model/GetParameterRe*,!software/amazon/awssdk/services/ssm/model/*Request*,!software/amazon/awssdk/services/ssm/model/*Response*,software/amazon/awssdk/services/cloudwatch/model/CloudWatchRe*,software/amazon/awssdk/services/cloudwatch/model/PutMetricDataRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CloudWatchLogsRe*,software/amazon/awssdk/services/cloudwatchlogs/model/CreateLogStreamRe*,software/amazon/awssdk/services/cloudwatchlogs/model/PutLogEventsRe*,!software/amazon/awssdk/services/cloudwatch*/model/*Request.class,!software/amazon/awssdk/services/cloudwatch*/model/*Request$*,!software/amazon/awssdk/services/cloudwatch*/model/*Response*,software/amazon/awssdk/services/cloudformation/model/CloudFormationRe*,software/amazon/awssdk/services/cloudformation/model/SignalResourceRe*,!software/amazon/awssdk/services/cloudformation/model/*Request.class,!software/amazon/awssdk/services/cloudformation/model/*Request$*,!software/amazon/awssdk/services/cloudformation/model/*Response*,**)"/>
                   <arg value="-outjars"/>
                   <arg file="${project.build.directory}/shrunk.jar"/>
                   <arg value="-libraryjars"/>

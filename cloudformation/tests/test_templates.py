@@ -448,7 +448,7 @@ class TemplatesTest(unittest.TestCase):
             )
 
     def test_userDataIsValidShellAndCallsSetupWithKnownOptions(self) -> None:
-        help_text = subprocess.run([ROOT / "scripts/setup", "--help"], check=True, capture_output=True, text=True).stdout
+        known = re.findall(r'(?:flag|text)\(\s*"(--[a-z0-9-]+)"', (ROOT / "src/main/java/io/etcdaws/commands/SetupArguments.java").read_text())
         checked = set()
         for name in ("etcd-peers", "etcd-proxy"):
             for rendering in renderings(name):
@@ -459,7 +459,7 @@ class TemplatesTest(unittest.TestCase):
                 checked.add(script)
                 self.assertNotRegex(script, "<[A-Z]")  # nothing is left to fill in
                 for option in re.findall(r" (--[a-z0-9-]+)", script.split("etcd-aws setup")[1]):
-                    self.assertIn(option, help_text)
+                    self.assertIn(option, known)
         for script in list(checked)[:: max(1, len(checked) // 12)]:
             result = subprocess.run(["shellcheck", "-s", "bash", "-"], input=script, capture_output=True, text=True)
             # SC2194: after rendering, the URL in "case" is a constant.

@@ -20,6 +20,7 @@ from werkzeug import Request, Response
 
 from machine_image import ETCD_OF_NEW_STACKS, PACKAGES, build_once, etcd_release
 from nodes import AWS_ADDRESS, Cloud, Machine, show_disk
+from report_targets import SIGNALLED
 from server import service_of
 from support import SCRIPTS, run, sha256, write
 from test_templates import PSEUDO, Rendering, Template
@@ -140,7 +141,7 @@ class Account(Cloud):
             return Response("<ErrorResponse><Error><Code>ValidationError</Code></Error></ErrorResponse>", 400)
         self.logged_at_signal = self.logged(f"setup/{instance}")
         self.signals.append((form["UniqueId"], form["Status"]))
-        return Response("<SignalResourceResponse/>")
+        return Response(SIGNALLED)
 
     def metadata(self, request: Request) -> Response:
         """cloud-init names a version. It sends a token only on EC2's hardware, so it needs none here."""

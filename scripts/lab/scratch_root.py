@@ -12,21 +12,26 @@ from pathlib import Path
 from support import ROOT, run, write
 
 RELEASED = ROOT / "src/test/resources/released"
-# $1 is the directory with the overlay, $2 this Python, and $3 the command.
+JDK = Path(shutil.which("java") or "java").resolve().parents[1]
+# $1 is the directory with the overlay, $2 this Python, $3 the command, $4 Java and $5 the jar. The launcher finds neither of the last two.
 ENTER = """cd "$1"
 mount -t overlay overlay -o lowerdir=/,upperdir=upper,workdir=work root
 mount -t proc proc root/proc
 [ -e "root$2/bin" ] || mount --bind --mkdir -o ro "$2" "root$2"
+mount --bind -o ro "$4" root/real/java
+mount --bind -o ro "$5" root/real/etcd-aws.jar
 exec chroot root env -i -C /sources HOME=/root PATH=/stubs/bin:/usr/local/bin:/usr/sbin:/usr/bin bash -ec "$3"
 """
 STUBS = {
     "apt-get": 'dpkg --path-include=/* --force-depends --force-unsafe-io --no-triggers -i "${@: -1}"',
     "ip": "echo default src 10.0.0.1",
-    "java": """case " $* " in *.jar\\ endpoints\\ * | *.jar\\ metrics\\ * | *.jar\\ audit\\ *)
+    # The file /stubs/time makes it start at another time.
+    "java": """if [[ " $* " =~ \\.jar\\ (setup|certificates|data-id|endpoints|metrics|audit)\\  ]]; then
             options=()
             while [[ $1 != -jar ]]; do options+=("$1"); shift; done
-            exec /usr/bin/java "${options[@]}" -jar /stubs/etcd-aws.jar "${@:3}" ;;
-        esac
+            [[ ! -e /stubs/time ]] || . /stubs/time
+            exec /real/java/bin/java "${options[@]}" -jar /real/etcd-aws.jar "${@:3}"
+        fi
         echo "java $*"; env""",
     "mvn": "env",
     "sync": "",
@@ -39,7 +44,7 @@ STUBS = {
     "systemd-sysusers": "getent passwd etcd || useradd --system --user-group etcd",
 }
 # Stands for the name of a class, by which scripts/install recognizes the jar.
-JAR = "io/etcdaws/restore/\n"
+JAR = "io/etcdaws/node/setup/\n"
 
 
 class ScratchRoot:
@@ -49,7 +54,7 @@ class ScratchRoot:
         self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir="/dev/shm"))
         self.files = self.directory / "upper"
         self.namespaces = ["--mount", "--pid", *([] if network else ["--net"])]
-        for name in ("root", "work", "upper/dev", "upper/enabled", "upper/sources"):
+        for name in ("root", "work", "upper/dev", "upper/enabled", "upper/real/java", "upper/sources"):
             (self.directory / name).mkdir(parents=True)
         self.files.chmod(0o755)
         run("cp", "-a", "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/fd", self.files / "dev")
@@ -57,7 +62,7 @@ class ScratchRoot:
         run("cp", "-a", *copied, self.files / "sources")
         self.write("/sources/target/etcd-aws.jar", JAR)
         self.write("/stubs/release", 'JAVA_VERSION="17"\n')
-        shutil.copy(ROOT / "target/etcd-aws.jar", self.files / "stubs")
+        self.write("/real/etcd-aws.jar", "")
         self.write("/calls", "", 0o666)
         for name, commands in STUBS.items():
             self.stub(name, commands)
@@ -69,7 +74,7 @@ class ScratchRoot:
     def run(self, command: str, code: int | None = 0) -> str:
         """Runs a command of bash, and returns its output. `code` is the expected exit code."""
         unshare = ["unshare", *self.namespaces, "--fork", "--kill-child"]
-        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, code=code)
+        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, JDK, ROOT / "target/etcd-aws.jar", code=code)
 
     def stub(self, name: str, commands: str) -> None:
         self.write(f"/stubs/bin/{name}", f'#!/bin/bash\necho "{name} $*" >>/calls\n{commands}\n', 0o755)

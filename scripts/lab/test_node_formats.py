@@ -2,6 +2,7 @@
 
 import functools
 import re
+import time
 import unittest
 
 import boto3
@@ -14,6 +15,7 @@ PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
 WRITTEN_AT = 1798329600  # a day after the certificates were made
+FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
 def settings(text: str) -> set[str]:
@@ -35,7 +37,7 @@ class NodeTest(unittest.TestCase):
         """A machine with today's package, and with the files and data of a node of this commit. Its certificates never expire."""
         root = ScratchRoot(network=network)
         self.addCleanup(root.close)
-        root.stub("date", f'if [[ $* == +%s ]]; then echo {WRITTEN_AT}; else exec /usr/bin/date "$@"; fi')
+        root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={WRITTEN_AT - int(time.time()):+}\n")
         root.stub("openssl", 'if [[ $1 == verify ]]; then set -- verify -no_check_time "${@:2}"; fi; exec /usr/bin/openssl "$@"')
         root.stub("aws", "exit 1")
         (root.files / "etcd-aws.deb").write_bytes(package())
@@ -137,7 +139,7 @@ class FirstFormatTest(NodeTest):
             ssm.put_parameter(Name=name, Value=content, Type="SecureString")
         root = self.node(network=True)
         root.write("/root/authority.pem", content)
-        root.stub("curl", """if [[ ${@: -1} == https://* ]]; then cp /root/authority.pem "${@: -2:1}"; else exec /usr/bin/curl "$@"; fi""")
+        root.stub("curl", 'cp /root/authority.pem "${@: -2:1}"')
         setup = " ".join(f"{name}={value}" for name, value in variables.items()) + " etcd-aws setup --tls-authority"
         for source in ("ssm:authority", "ssm:etcd/authority", "ssm:/etcd/authority", "s3://keys/etcd/authority.pem", "secretsmanager:etcd/single", "https://keys/a"):
             root.run(f"rm -rf {PKI}; {setup} {source}; openssl verify -CAfile /root/authority.pem {PKI}/node.pem")
@@ -187,4 +189,4 @@ class LaterFormatTest(NodeTest):
         root.write("/root/client.pem", f"{CLIENT}revoked:\n1\n")
         for command in ("etcd-aws setup --again --set A=b", f"{CERTIFICATES} renew"):
             self.assert_refused(root, command, 1, "unknown section 'revoked', which a later version")
-        self.assertIn("unknown option: --nonsense", root.run("etcd-aws setup --again --nonsense", 2))
+        self.assertIn("unknown option '--nonsense'", root.run("etcd-aws setup --again --nonsense", 2))

@@ -1,8 +1,10 @@
 """Checks what the commands in scripts/compatibility forward, and how the launcher reads its settings."""
 
+import sys
 import unittest
 
-from scratch_root import JAR, ScratchRoot
+from report_targets import VARIABLES
+from scratch_root import JAR, RELEASED, ScratchRoot
 
 INSTALL = "/root/etcd-aws/scripts/install"
 
@@ -43,7 +45,7 @@ class OldCommandsTest(unittest.TestCase):
 
     def test_installChangesNothingIfItsInputIsWrongAndTellsTheStack(self) -> None:
         self.unpack_bundle()
-        self.root.stub("curl", "echo i-1")
+        with_aws = f"{sys.executable} scripts/lab/report_targets.py; export {VARIABLES}"
         jar = "--jar /sources/pom.xml --jar-sha256"
         for command, code, message in (
             (f"{INSTALL} --role nonsense", 2, "--role must be"),
@@ -52,7 +54,7 @@ class OldCommandsTest(unittest.TestCase):
             (f"{INSTALL} {jar} {'0' * 64}", 1, "it is damaged, or it is the wrong file"),
             (f"{INSTALL} {jar} $(sha256sum <pom.xml | cut -c -64)", 1, "is not a jar of this release"),
             (f"{INSTALL} --tls-authority /missing", 1, "cannot read /missing"),
-            (f"echo >>/root/etcd-aws/NOTICE; {INSTALL} --signal etcd/Group", 1, "the bundle is damaged"),
+            (f"{with_aws}; echo >>/root/etcd-aws/NOTICE; {INSTALL} --signal etcd/Group", 1, "the bundle is damaged"),
         ):
             self.assertIn(message, self.root.run(command, code))
             self.root.run("[[ ! -e /opt/etcd-aws && ! -e /etc/etcd-aws ]]")
@@ -84,6 +86,8 @@ class OldCommandsTest(unittest.TestCase):
     def test_etcdPlaceLetsEtcdStartOnlyIfTheRulesDo(self) -> None:
         self.root.run("scripts/install")
         self.assertIn("etcd-aws.jar --once", self.calls("/opt/etcd-aws/etcd-place check"))
+        self.root.add(RELEASED / "fb450a68/stored/data")
+        self.assertRegex(self.root.run("chmod 700 /member; /opt/etcd-aws/etcd-place id /"), "^[0-9a-f]+ [0-9a-f]+\n$")
         self.root.stub("java", "exit 7")
         self.root.run("/opt/etcd-aws/etcd-place check", 1)
 

@@ -46,7 +46,7 @@ def failed_calls(root: ScratchRoot, calls: list[str]) -> list[str]:
     for call in calls:
         code, text, command = (part.strip() for part in call.split("|", 2))
         root.write("/calls", "", 0o666)
-        if re.search("/opt/etcd-aws/etcd-aws-(metrics|audit)", command):
+        if re.search("/opt/etcd-aws/etcd-aws-(metrics|audit)|--signal|--again", command):
             command = f"$LAB_PYTHON scripts/lab/report_targets.py; export {VARIABLES}; {command}"
         try:
             said = root.run(variables + command, int(code))

@@ -4,7 +4,6 @@ import io
 import json
 import os
 import re
-import shlex
 import tarfile
 import unittest
 from pathlib import Path
@@ -22,7 +21,7 @@ from support import ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 from test_templates import SUM, Rendering, Template
 
 PUBLIC = (
-    "setup", "package", "etcd-aws", "deploy", "destroy",
+    "package", "etcd-aws", "deploy", "destroy",
     "systemd/aws-request", "systemd/etcd-aws-certificates",
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
@@ -52,89 +51,6 @@ class UnitsTest(unittest.TestCase):
             self.assertNotRegex(text, r"(?m)^Exec\w*=[-@:]*[+!]", str(name))
             if name.suffix == ".conf":  # the unit of Debian's package has "true"
                 self.assertIn("\nPermissionsStartOnly=no\n", text, str(name))
-
-
-class SetupTest(DirectoryTest):
-    """Tests functions of setup, with stubs for the commands that they call."""
-
-    def call(self, commands: str, code: int = 0) -> str:
-        return run("bash", "-c", f". {SCRIPTS}/setup\nwork=$(mktemp -d -p {self.directory})\n{commands}", code=code)
-
-    def test_onlyADiskOfZerosIsBlank(self) -> None:
-        disk = f"{self.directory}/disk"
-        for change, blank in (
-            ("true", "blank\n"),
-            (f"mkfs.ext4 -q {disk}", ""),
-            (f"printf '\\x55\\xaa' | dd of={disk} bs=1 seek=510 conv=notrunc status=none", ""),  # an empty partition table
-            (f"echo unknown content | dd of={disk} seek=8 conv=notrunc status=none", ""),
-            (f"rm {disk}", ""),
-        ):
-            Path(disk).write_bytes(bytes(8 << 20))
-            self.assertEqual(blank, self.call(f"{change}\nif is_blank {disk}; then echo blank; fi"), change)
-
-    def test_anEtcdForAnotherProcessorOrADamagedOneIsRefusedBeforeAnythingIsInstalled(self) -> None:
-        for machine, code in ((AMD64, 0), (ARM64, 1)):
-            release = archive(self.directory / "etcd.tar.gz", "etcd-linux/etcd", elf(machine))
-            checksum = sha256(release)
-            commands = f"etcd={release} etcd_sha256={checksum}\nfetch_etcd"
-            said = self.call(f"processor_of() {{ if [[ $1 == /bin/sh ]]; then echo ' 3e 00'; else od -An -tx1 -j18 -N2 $1; fi; }}\n{commands}", code=code)
-            self.assertEqual(code == 1, "does not match this machine's architecture" in said)
-        self.assertIn("nothing of it was installed", self.call(commands.replace(checksum, SUM), code=1))
-        main = (SCRIPTS / "setup").read_text().split("\nmain() {")[1]
-        self.assertRegex(main, r"(?s)\n    fetch_etcd\n.*mount_data")
-
-    def test_anEtcdVersionIsDownloadedForThisProcessorAndCheckedWithThePublishedChecksum(self) -> None:
-        name = "etcd-v3.6.17-linux-arm64.tar.gz"
-        release = archive(self.directory / name, "etcd-linux/etcd", elf(ARM64))
-        (self.directory / "SHA256SUMS").write_text(f"{'0' * 64}  other.tar.gz\n{sha256(release)}  {name}\n")
-        fetch = 'uname() { echo aarch64; }; processor_of() { :; }; curl() { echo "${@: -1}"; cp "%s/$(basename "${@: -1}")" "${@: -2:1}"; }\n' % self.directory
-        said = self.call(f"{fetch}parse --etcd 3.6.17\nfetch_etcd")
-        self.assertIn(f"https://github.com/etcd-io/etcd/releases/download/v3.6.17/{name}\n", said)
-        self.assertIn("--etcd requires a version, or", run(SCRIPTS / "setup", "--etcd", "etcd.tar.gz", code=2))
-
-    def install_agent(self, curl: str) -> str:
-        stubs = "systemctl() { return 1; }; dpkg() { echo arm64; }; apt-get() { echo apt-get $*; }; curl() { %s; }\n" % curl
-        request = "AWS_REQUEST=aws_request; aws_request() { case $2 in placement/region) echo eu-west-1 ;; *) echo amazonaws.com ;; esac; }\n"
-        return self.call(f"{stubs}{request}session_manager=yes\ninstall_agent; echo goes on")
-
-    def test_theSessionManagerAgentIsInstalledAndAFailureDoesNotStopSetup(self) -> None:
-        said = self.install_agent("echo $*")
-        self.assertIn("https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_arm64/amazon-ssm-agent.deb", said)
-        self.assertRegex(said, "apt-get .* install /.*/amazon-ssm-agent.deb")
-        said = self.install_agent("return 22")
-        self.assertIn("you cannot connect to this node with Session Manager", said)
-        self.assertIn("goes on", said)
-
-    def tell_stack(self, error: str, code: int) -> str:
-        """Returns setup's output when CloudFormation rejects the signal with this error."""
-        answer = f"<ErrorResponse>\n<Code>{error}</Code>\n<Message>refused</Message></ErrorResponse>"
-        command = 'aws_request() { if [[ $1 == metadata ]]; then echo i-1; else printf %s "$ANSWER"; return 22; fi; }\n'
-        return self.call(f"AWS_REQUEST=aws_request ANSWER={shlex.quote(answer)}; {command}signal=etcd/Group\ntell_stack SUCCESS", code=code)
-
-    def test_anUnexpectedSignalIsHarmlessButADeniedOneFails(self) -> None:
-        self.assertIn("is not waiting for a signal", self.tell_stack("ValidationError", code=0))
-        denied = self.tell_stack("AccessDenied", code=1)
-        self.assertIn("cannot signal CloudFormation (cloudformation:SignalResource): <ErrorResponse><Code>AccessDenied</Code>", denied)
-        self.assertNotIn("is not waiting", denied)
-
-    def test_theDataDeviceIsTheOneBlankDiskThatIsNoInstanceStore(self) -> None:
-        disks = {"/dev/nvme0n1": "Amazon\\x20Elastic\\x20Block\\x20Store", "/dev/nvme1n1": "Amazon\\x20EC2\\x20NVMe\\x20Instance\\x20Storage"}
-        models = "".join(f'*MODEL*{disk}) echo "{model}" ;;\n' for disk, model in disks.items())
-        listed = "".join(f"{disk} disk 0\\n" for disk in disks)
-        lsblk = f'lsblk() {{ case "$*" in\n{models}*NAME,TYPE,RO*) printf "{listed}" ;;\n*MOUNTPOINT*) ;;\n*) echo one ;;\nesac; }}\n'
-        self.assertEqual("/dev/nvme0n1\n", self.call(f"{lsblk}is_blank() {{ :; }}\nfind_data_device"))
-        self.assertIn("found 0: none", self.call(f"{lsblk}is_blank() {{ [[ $1 == /dev/nvme1n1 ]]; }}\nfind_data_device", code=1))
-
-    def test_invalidTlsOptionsAreRefused(self) -> None:
-        authority = ("--tls-authority", "/authority.pem")
-        for name in ("10.0.0.1", "etcd.internal.", "*.internal", "etcd,DNS:other", "-x", "a" * 64, ".".join(["a" * 60] * 5)):
-            self.assertIn(f"--tls-name must be a DNS name such as etcd.example.internal, not {name}\n", run(SCRIPTS / "setup", *authority, "--tls-name", name, code=2))
-        self.assertIn("--tls-name requires --tls-authority", run(SCRIPTS / "setup", "--tls-name", "etcd", code=2))
-        self.assertIn("which only members may read", run(SCRIPTS / "setup", "--role", "proxy", "--group", "etcd", *authority, "--tls-client", "/client.pem", code=2))
-
-    def test_theNamesAreKept(self) -> None:
-        commands = "parse --tls-authority /a --tls-name one.internal --tls-name two.internal\nput() { cat; }\nremember"
-        self.assertIn("--tls-name\none.internal\n--tls-name\ntwo.internal\n", run("bash", "-c", f". {SCRIPTS}/setup\n{commands}"))
 
 
 class BundleTest(DirectoryTest):

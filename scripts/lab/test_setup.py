@@ -1,57 +1,50 @@
 """Checks what a node's scripts do at its first boot, without booting one. test_cloud_init.py boots them."""
 
 import json
-import random
 import re
 import ssl
+import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from report_targets import VARIABLES
 from scratch_root import ScratchRoot
 from server import aws_cli_settings
-from support import SCRIPTS, DirectoryTest, run
-from test_node_formats import AUTHORITY, CERTIFICATES, NodeTest
+from test_node_formats import AUTHORITY, NodeTest
 from test_templates import Rendering, Template
 
-MIB = 1 << 20
+WITH_AWS = f"{sys.executable} scripts/lab/report_targets.py; export {VARIABLES}"
 
 
-class BlankDiskTest(DirectoryTest):
-    def setUp(self) -> None:
-        super().setUp()
-        self.disk = self.directory / "disk"
+class BlankDiskTest(NodeTest):
+    """With the real blkid and mkfs.ext4, on a file. The unit tests have the other cases."""
 
-    def is_blank(self, content: bytes, change: str = "") -> bool:
-        self.disk.write_bytes(content)
-        said = run("bash", "-c", f". {SCRIPTS}/setup\ndisk={self.disk}\n{change}\nif is_blank $disk; then echo blank; else echo used; fi")
-        self.assertIn(said, ("blank\n", "used\n"))
-        return said == "blank\n"
-
-    def test_aNewVolumeIsBlankIfItsBlocksAreZerosOrRandom(self) -> None:
-        noise = random.Random(1).randbytes(8 * MIB)
-        self.assertTrue(self.is_blank(noise))
-        self.assertTrue(self.is_blank(noise[:4096] + bytes(MIB) + noise))
-
-    def test_randomBytesWithASignatureOrOtherContentAreNotBlank(self) -> None:
-        noise = random.Random(2).randbytes(8 * MIB)
+    def test_onlyANewVolumeWouldBeFormatted(self) -> None:
+        root = self.node()
+        noise = "head -c 8M /dev/urandom >/disk"
+        plan = "etcd-aws setup --dry-run --data-device /disk"
+        self.assertIn("would format /disk", root.run(f"{noise}; {plan}"))
         for change in (
-            "mkfs.ext4 -q -E nodiscard $disk",
-            "chmod 600 $disk; mkswap -q $disk",
-            r"printf 'LUKS\xba\xbe\x00\x01' | dd of=$disk conv=notrunc status=none",
-            "seq 10000 | dd of=$disk bs=1M seek=3 conv=notrunc status=none",
-            "blkid() { return 8; }",  # blkid(8): an ambivalent result
-            "blkid() { return 4; }",  # blkid(8): an error
-            'head() { command head "$@"; return 1; }',  # a read error
-            ": >$disk",
+            "mkfs.ext4 -q -E nodiscard /disk",
+            r"printf 'LUKS\xba\xbe\x00\x01' | dd of=/disk conv=notrunc status=none",
+            "rm /disk; truncate -s 1G /disk; mkfs.ext4 -q -b 4096 /disk; dd if=/dev/zero of=/disk bs=1M count=16 conv=notrunc status=none",
         ):
             with self.subTest(change):
-                self.assertFalse(self.is_blank(noise, change))
+                self.assertIn("/disk is not blank", root.run(f"{noise}; {change}; {plan}", 1))
 
-    def test_aFileSystemWhoseStartWasOverwrittenIsNotBlank(self) -> None:
-        for source in ("zero", "urandom"):
-            damage = f"dd if=/dev/{source} of=$disk bs=1M count=16 conv=notrunc status=none"
-            with self.subTest(source):
-                self.assertFalse(self.is_blank(b"", f"truncate -s 1G $disk; mkfs.ext4 -q -b 4096 $disk; {damage}"))
+
+class LauncherTest(NodeTest):
+    def test_setupRunsAsRootDespiteInvalidSettingsAndItsCommandsAsEtcdWithTheNewOnes(self) -> None:
+        root = self.node()
+        root.write("/etc/etcd-aws/etcd-aws.env", "JVM_OPTIONS=-Xnonsense\nJVM_JAR=/missing\nETCD_AWS_NONSENSE=1\nHTTPS_PROXY=socks5://old\nA='\n")
+        root.write("/stubs/time", "")  # libfaketime cannot change its user
+        root.stub("curl", "")
+        root.stub("setpriv", 'exec /usr/bin/setpriv "$@"')
+        said = root.run(f"{WITH_AWS}; /opt/etcd-aws/setup --set 'A=größe' --signal etcd/Group")
+        self.assertIn("\nA=größe\n", said)  # the Java stub prints the environment of the snapshot
+        self.assertNotIn("socks5", said)
+        self.assertRegex(root.read("/calls"), r"(?s)setpriv --reuid=etcd [^\n]* snapshot save --if-upgrading .*Status=SUCCESS")
+        self.assertEqual(1, root.read("/calls").count("setpriv "))
 
 
 class PackagesTest(NodeTest):
@@ -73,7 +66,8 @@ class PackagesTest(NodeTest):
         root = self.node()
         root.stub("sleep", "")
         root.stub("apt-get", "echo no mirror >&2; exit 100")
-        self.assertIn("no mirror\netcd-aws setup: cannot install", root.run(f"{self.WITHOUT_JAVA}; etcd-aws setup", 1))
+        self.assertIn("no mirror\netcd-aws setup: cannot install", root.run(f"{self.WITHOUT_JAVA}; etcd-aws setup --signal etcd/Group", 1))
+        self.assertIn("etcd-aws: setup failed: cannot install", root.read("/dev/console"))
         self.assertEqual("", root.run("ls /enabled"))
 
     def test_installWaitsForTheLockOfRpmButNotForOtherErrors(self) -> None:
@@ -87,47 +81,23 @@ class PackagesTest(NodeTest):
 
 
 class ReasonTest(NodeTest):
-    SETUP = "etcd-aws setup --signal etcd/Group --audit-log /etcd-aws/etcd"
-
-    def failing_node(self) -> ScratchRoot:
-        """Its instance id is i-1, and it may not write to CloudWatch Logs."""
+    def test_aUsageErrorIsOneLineOnTheConsoleAndInTheLogBeforeTheSignal(self) -> None:
         root = self.node()
-        root.write("/opt/etcd-aws/aws-request", '#!/bin/bash\necho "aws-request $*" >>/calls\n[[ $1 != logs ]] && echo i-1\n', 0o755)
-        return root
-
-    def reason(self, root: ScratchRoot, command: str, code: int = 1) -> str:
-        root.run(f": >/dev/console; : >/calls; {command}", code)
-        (line,) = root.read("/dev/console").strip().splitlines()
-        *_, logged, signal = (call for call in root.read("/calls").splitlines() if re.match("aws-request (logs|cloudformation)", call))
-        self.assertRegex(signal, "UniqueId=i-1 -d Status=FAILURE$")
-        sent = json.loads(logged.partition(" -d ")[2])
-        self.assertEqual(("/etcd-aws/etcd", "setup/i-1", line), (sent["logGroupName"], sent["logStreamName"], sent["logEvents"][0]["message"]))
-        self.assertTrue(line.startswith("etcd-aws: setup failed: "), line)
-        return line
-
-    def test_eachKindOfFailureIsOneLineOnTheConsoleAndInTheLogBeforeTheSignal(self) -> None:
-        root = self.failing_node()
-        self.assertRegex(self.reason(root, f"{self.SETUP} --role 'a\"b\\ü'", 2), "--role must be member, once or proxy, not a b$")
-        self.assertRegex(self.reason(root, f"{self.SETUP} --data-device /dev/none"), "failed: the device /dev/none does not exist$")
-        self.assertIn("etcd-aws-certificates: cannot read /missing", self.reason(root, f"{self.SETUP} --tls-authority /missing"))
-        install = self.SETUP.replace("etcd-aws setup", "cp /opt/etcd-aws/aws-request scripts/systemd; scripts/install")
-        self.assertIn("cannot read /missing", self.reason(root, f"{install} --tls-authority /missing"))
-        root.stub("chown", "exit 1")
-        self.assertIn("(at: chown etcd:etcd", self.reason(root, self.SETUP))
-
-    def test_aNodeThatDoesNotBecomeReadyQuotesItsJournal(self) -> None:
-        root = self.failing_node()
-        root.stub("curl", "exit 7")
-        root.stub("journalctl", '[[ $* != *" etcd-aws "* ]] || echo waiting for 3 instances')
-        root.run("sed -i s/READY_SECONDS=900/READY_SECONDS=0/ /opt/etcd-aws/setup")
-        self.assertRegex(self.reason(root, self.SETUP), "not ready after 0 s.*waiting for 3 instances")
+        for program in ("etcd-aws setup", "scripts/install"):
+            root.run(f"{WITH_AWS}; : >/dev/console; : >/calls; {program} --nonsense --signal etcd/Group --audit-log /etcd-aws/etcd", 2)
+            (line,) = root.read("/dev/console").strip().splitlines()
+            self.assertRegex(line, "^etcd-aws: setup failed: unknown option '--nonsense'")
+            *_, logged, signal = (call.partition(" AWS4")[0] for call in root.read("/calls").splitlines() if " AWS4" in call)
+            self.assertRegex(signal, "StackName=etcd&LogicalResourceId=Group&UniqueId=i-12345678&Status=FAILURE$")
+            sent = json.loads(logged)
+            self.assertEqual(("/etcd-aws/etcd", "setup/i-12345678", line), (sent["logGroupName"], sent["logStreamName"], sent["logEvents"][0]["message"]))
 
 
 class ProxyTest(NodeTest):
     """Only the proxy can reach the host aws.invalid, whose certificate is from a private authority."""
 
     def setUp(self) -> None:
-        self.root = self.node(network=True)
+        self.root: ScratchRoot = self.node(network=True)
         self.root.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=aws.invalid -keyout /root/key.pem -out /etc/private.pem")
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.root.files / "etc/private.pem", self.root.files / "root/key.pem")
@@ -146,7 +116,7 @@ class ProxyTest(NodeTest):
                 self.rfile.read(int(self.headers["Content-Length"]))
                 test.called += re.findall(r"(\w+)/aws4_request", self.headers["Authorization"])
                 body = json.dumps({"VersionId": "1", "SecretString": AUTHORITY}).encode()
-                self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body))
+                self.wfile.write(b"HTTP/1.1 200 OK\r\nx-amzn-RequestId: 1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body))
 
         proxy = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
@@ -172,17 +142,15 @@ class ProxyTest(NodeTest):
     def test_noProxyAndARemovedProxyApplyAtOnce(self) -> None:
         self.set_up_node()
         self.tunnels.clear()
-        self.root.stub("curl", 'exec /usr/bin/curl "$@" --retry 0 --resolve aws.invalid:443:127.84.0.9')
+        self.root.write("/etc/hosts", "127.0.0.1 localhost\n127.84.0.9 aws.invalid\n")
         for setting in ("NO_PROXY=.invalid", "HTTPS_PROXY="):
-            self.assertIn("Failed to connect to aws.invalid", self.call(f"etcd-aws setup --again --set {setting}", 1))
+            self.assertIn("https://aws.invalid", self.call(f"etcd-aws setup --again --set {setting}", 1))
         self.assertEqual([], self.tunnels)
 
-    def test_noCallToTheMetadataOrToThisNodeUsesAProxy(self) -> None:
-        self.set_up_node()
+    def test_noCallOfAScriptToTheMetadataUsesAProxy(self) -> None:
         self.root.stub("curl", "")
-        self.call(f""": >/calls; /opt/etcd-aws/aws-request metadata instance-id
-            (. /opt/etcd-aws/setup; is_ready); (. {CERTIFICATES}; etcd $OWN/v3/auth/status {{}})""")
+        self.call(": >/calls; /opt/etcd-aws/aws-request metadata instance-id")
         self.root.write("/root/metadata", Rendering(Template("etcd-peers"), {}).user_data().partition("request()")[0])
         self.call(". /root/metadata; metadata instance-id")
         calls = re.findall(r"(?m)^curl .*", self.root.read("/calls"))
-        self.assertEqual((6, []), (len(calls), [call for call in calls if "--noproxy *" not in call]))
+        self.assertEqual((4, []), (len(calls), [call for call in calls if "--noproxy *" not in call]))

@@ -9,7 +9,9 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +21,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         CommandLineParser parser = new CommandLineParser(commands, arguments);
         OutputFormat format = OutputFormat.TEXT;
         try {
-            Invocation invocation = parser.parse();
+            Invocation invocation = parse(parser, arguments);
             format = invocation.output();
             Report report = run(invocation);
             ExitCode code = print(report, format);
@@ -32,6 +34,18 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         } catch (Exception | Error e) {
             log().error("this is a bug, please report it", e);
             return print(Report.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);
+        }
+    }
+
+    private Invocation parse(CommandLineParser parser, String... arguments) throws Misuse, IOException {
+        try {
+            return parser.parse();
+        } catch (Misuse e) {
+            Invocation empty = new Invocation(parser.command(), List.of(), Optional.empty());
+            try (Session session = new Session(empty, commands, environment, terminal)) {
+                parser.command().misused(List.of(arguments), e, session);
+            }
+            throw e;
         }
     }
 

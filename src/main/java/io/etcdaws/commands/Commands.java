@@ -6,6 +6,7 @@ import io.etcdaws.cli.CommandTree;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.commands.certificates.CertificateCommands;
+import io.etcdaws.node.setup.LocalHost;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,7 +24,8 @@ public final class Commands {
 
     private static List<Command> forTheCluster() {
         return List.of(
-                new SetupCommand(),
+                new SetupCommand(LocalHost::open),
+                new ForInstallCommand(LocalHost::open),
                 new PlanCommand(),
                 new DoctorCommand(),
                 new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
@@ -45,6 +47,7 @@ public final class Commands {
 
     private static List<Command> others() {
         return List.of(
+                new DataIdCommand(),
                 new EndpointsCommand(),
                 new IamPolicyCommand(),
                 new MetricsCommand(),

@@ -1,23 +1,65 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.cli.Change;
 import io.etcdaws.cli.Misuse;
-import io.etcdaws.cli.Options;
-import io.etcdaws.cli.Query;
+import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.node.setup.Host;
+import io.etcdaws.node.setup.Installer;
+import io.etcdaws.node.setup.Planner;
+import io.etcdaws.node.setup.SetupPlan;
+import io.etcdaws.node.setup.SetupRun;
+import io.etcdaws.node.setup.StackReport;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Restart;
+import java.io.IOException;
+import java.util.List;
 
-/** Points to the script that the launcher runs instead. */
-final class SetupCommand implements Query {
+/** Configures a machine as a node after the package is installed. The templates' user data runs it; operators can run it again. */
+record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
+    record Plan(SetupRun run, SetupPlan steps) {}
+
+    private record Result(List<String> changed, Restart restartEtcd) {}
+
     @Override
     public Usage usage() {
         return Usage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
-                .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER, Options.CONFIG, Options.TIMEOUT)
-                .withExample("setup --help", "Show the options.");
+                .withDetails(
+                        "Run it as root. You can run it again: it only changes what is different, and only restarts a running etcd"
+                                + " with --restart-etcd.",
+                        "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
+                        "Exit codes: 0 success, 1 failure, 2 wrong usage.")
+                .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
+                .ignoring(SetupArguments.REFUSED.toArray(Option<?>[]::new))
+                .withExample("setup --etcd 3.6.17", "Install etcd, and make this machine a member.")
+                .withExample("setup --again --metrics --dry-run", "Show what one more option would change.");
     }
 
     @Override
-    public Report run(Session session) throws Misuse {
-        throw new Misuse("setup only exists where a package has installed etcd-aws");
+    public Plan plan(Session session) throws IOException, CommandFailed, Misuse {
+        SetupRun run = SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
+        return new Plan(run, run.attempt(new Planner(run.host(), run.options())::plan));
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return plan.steps().describe();
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed, Misuse {
+        SetupRun run = plan.run();
+        return run.attempt(() -> {
+            List<String> changed = new Installer(run.host(), plan.steps()).apply();
+            new StackReport(run.host(), run.options()).succeedWhenReady();
+            return Report.of("", new Result(changed, plan.steps().restart()));
+        });
+    }
+
+    @Override
+    public void misused(List<String> words, Misuse problem, Session session) throws IOException {
+        SetupRun.reportMisuse(words, problem, session, hosts);
     }
 }

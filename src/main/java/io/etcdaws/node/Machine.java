@@ -93,6 +93,18 @@ public record Machine(Path root, Programs programs) {
         }
     }
 
+    /** Makes a symbolic link in one step, in place of any file. */
+    public void link(String file, String target) throws IOException {
+        Path link = path(file);
+        if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(Path.of(target))) {
+            return;
+        }
+        createDirectories(link.resolveSibling(""));
+        Path temporary = link.resolveSibling(link.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        Files.move(Files.createSymbolicLink(temporary, Path.of(target)), link, StandardCopyOption.ATOMIC_MOVE);
+    }
+
     /** Everybody may read those that are new, whatever the umask is. */
     public void createDirectories(Path directory) throws IOException {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {

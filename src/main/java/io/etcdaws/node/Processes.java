@@ -1,5 +1,6 @@
 package io.etcdaws.node;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 
 /** Runs programs as child processes with this environment. */
 public record Processes(Map<String, String> environment) implements Programs {
@@ -15,9 +17,7 @@ public record Processes(Map<String, String> environment) implements Programs {
 
     @Override
     public Result run(List<String> command, Map<String, String> variables) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().clear();
-        builder.environment().putAll(environment);
+        ProcessBuilder builder = builder(command);
         builder.environment().putAll(variables);
         Process process;
         try {
@@ -39,6 +39,28 @@ public record Processes(Map<String, String> environment) implements Programs {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(command.get(0) + " was interrupted");
         }
+    }
+
+    /** Passes each line on at once, because the program may wait for minutes. */
+    @Override
+    public Result show(List<String> command, Consumer<String> lines) throws IOException {
+        Process process = builder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        StringBuilder printed = new StringBuilder();
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                lines.accept(line);
+                printed.append(line).append('\n');
+            }
+        }
+        return new Result(process.onExit().join().exitValue(), printed.toString(), "");
+    }
+
+    private ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        return builder;
     }
 
     private static String read(InputStream stream) throws IOException {

@@ -3,6 +3,7 @@ package io.etcdaws.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Runs other programs, without a shell. Tests replace it. */
 public interface Programs {
@@ -22,6 +23,14 @@ public interface Programs {
 
     default Result run(String... command) throws IOException {
         return run(List.of(command), Map.of());
+    }
+
+    /** Also passes on each line that the program prints. The output of the result includes the errors. */
+    default Result show(List<String> command, Consumer<String> lines) throws IOException {
+        Result result = run(command, Map.of());
+        String printed = result.output() + result.errors();
+        printed.lines().forEach(lines);
+        return new Result(result.exitCode(), printed, "");
     }
 
     default boolean succeeds(String... command) throws IOException {

@@ -1,0 +1,115 @@
+package io.etcdaws.node.setup;
+
+import static io.etcdaws.rules.setup.Layout.DATA;
+
+import io.etcdaws.node.Programs;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Disks;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds, formats and mounts the disk for etcd's data. */
+record DataVolume(Host host) {
+    private static final String LABEL = "etcd-data";
+    private static final String FSTAB = "/etc/fstab";
+    private static final int LSBLK_COLUMNS = 6;
+
+    /** A disk to mount. */
+    record Mount(String device, boolean format) {}
+
+    /** Empty if a disk is mounted already. */
+    Optional<Mount> plan(String wanted) throws IOException, CommandFailed {
+        if (host.programs().succeeds("mountpoint", "-q", host.path(DATA).toString())) {
+            return Optional.empty();
+        }
+        String device = wanted.equals("auto") ? choose() : wanted;
+        if (!Files.exists(host.path(device))) {
+            throw Host.failure("the device " + device + " does not exist");
+        }
+        boolean blank = isBlank(device);
+        if (!blank && !LABEL.equals(labelOf(device))) {
+            throw Host.failure(device + " is not blank, and etcd-aws setup did not format it; nothing was changed."
+                    + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + device);
+        }
+        return Optional.of(new Mount(device, blank));
+    }
+
+    private String labelOf(String device) throws IOException {
+        return host.programs()
+                .run("blkid", "-p", "-o", "value", "-s", "LABEL", device)
+                .output()
+                .strip();
+    }
+
+    private String choose() throws IOException, CommandFailed {
+        Programs.Result prepared = host.programs().run("blkid", "-L", LABEL);
+        if (prepared.succeeded()) {
+            return prepared.output().strip();
+        }
+        List<String> blank = new ArrayList<>();
+        for (String disk : Disks.unused(devices())) {
+            if (isBlank(disk)) {
+                blank.add(disk);
+            }
+        }
+        if (blank.size() != 1) {
+            throw Host.failure("--data-device auto requires exactly one blank disk, but found " + blank.size() + ": "
+                    + (blank.isEmpty() ? "none" : String.join(" ", blank)) + ". Choose one with --data-device DEVICE");
+        }
+        return blank.get(0);
+    }
+
+    private List<Disks.Device> devices() throws IOException {
+        return host.programs()
+                .run("lsblk", "-npr", "-o", "NAME,TYPE,RO,PKNAME,MOUNTPOINT,MODEL")
+                .output()
+                .lines()
+                .map(line -> line.split(" ", LSBLK_COLUMNS))
+                .filter(it -> it.length == LSBLK_COLUMNS)
+                .map(it -> new Disks.Device(it[0], it[1], !it[2].equals("0"), it[3], !it[4].isEmpty(), it[5]))
+                .toList();
+    }
+
+    boolean isBlank(String device) throws IOException {
+        int blkid = host.programs().run("blkid", "-p", device).exitCode();
+        int blocks = 0;
+        try (InputStream disk = Files.newInputStream(host.path(device))) {
+            for (; blocks < Disks.BLOCKS_TO_READ; blocks++) {
+                byte[] block = disk.readNBytes(Disks.BLOCK_BYTES);
+                if (block.length == 0) {
+                    break;
+                }
+                if (!Disks.looksNew(block)) {
+                    return Disks.isBlank(blkid, blocks, true);
+                }
+            }
+        } catch (IOException e) {
+            return Disks.isBlank(blkid, blocks, true);
+        }
+        return Disks.isBlank(blkid, blocks, false);
+    }
+
+    void mount(Mount mount) throws IOException, CommandFailed {
+        if (mount.format()) {
+            // The plan may be minutes old, and this cannot be undone.
+            if (!isBlank(mount.device())) {
+                throw Host.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
+            }
+            host.say("making a file system on " + mount.device());
+            host.programs().require("mkfs.ext4", "-q", "-m", "1", "-L", LABEL, mount.device());
+        }
+        String table = host.machine().read(FSTAB).orElse("");
+        if (table.lines().noneMatch(line -> line.matches("LABEL=" + LABEL + "\\s.*"))) {
+            String line =
+                    "LABEL=" + LABEL + " " + DATA + " ext4 defaults,noatime,nofail,x-systemd.device-timeout=60s 0 2\n";
+            String separator = table.isEmpty() || table.endsWith("\n") ? "" : "\n";
+            Files.writeString(host.path(FSTAB), separator + line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+        host.programs().require("mount", host.path(DATA).toString());
+    }
+}

@@ -1,0 +1,121 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.SetupOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The etcd that the options name.
+ *
+ * @param programs the unpacked files, by the path where they belong; empty if this release is installed
+ */
+record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
+    private static final String RELEASES = "https://github.com/etcd-io/etcd/releases/download/v";
+
+    /** The machine type in the header of an ELF file. */
+    private static final int PROCESSOR_FROM = 18;
+
+    private static final int PROCESSOR_TO = 20;
+
+    /** A new permission takes some seconds to apply. */
+    private static final int ATTEMPTS_FOR_S3 = 4;
+
+    /** Downloads and unpacks it, so that a damaged archive or a wrong architecture fails before anything is changed. */
+    static Optional<EtcdRelease> fetch(Host host, SetupOptions options) throws IOException, CommandFailed {
+        if (options.etcd().isEmpty()) {
+            return Optional.empty();
+        }
+        String source = options.etcd().get();
+        String checksum = options.etcdChecksum().orElse("");
+        if (options.etcdVersion().isPresent()) {
+            String processor = processorName(host).replace("x86_64", "amd64").replace("aarch64", "arm64");
+            String name = "etcd-v" + source + "-linux-" + processor + ".tar.gz";
+            checksum = checksum.isEmpty() ? publishedChecksum(host, RELEASES + source + "/SHA256SUMS", name) : checksum;
+            source = RELEASES + source + "/" + name;
+        }
+        boolean installed =
+                host.machine().read(Layout.ETCD_CHECKSUM).orElse("").strip().equals(checksum)
+                        && Files.isExecutable(host.path(Layout.ETCD));
+        return Optional.of(new EtcdRelease(source, checksum, installed ? Map.of() : unpack(host, source, checksum)));
+    }
+
+    private static String publishedChecksum(Host host, String list, String name) throws IOException, CommandFailed {
+        Path sums = host.work().resolve("sums");
+        host.cloud().fetch(list, sums);
+        return Files.readAllLines(sums).stream()
+                .filter(line -> line.endsWith(" " + name))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .findFirst()
+                .orElseThrow(() -> Host.failure(list + " has no checksum for " + name + ": give --etcd-sha256"));
+    }
+
+    private static Map<String, Path> unpack(Host host, String source, String checksum)
+            throws IOException, CommandFailed {
+        Path archive = host.work().resolve("etcd.tar.gz");
+        download(host, source, archive);
+        String actual = host.programs().require("sha256sum", archive.toString()).split(" ", 2)[0];
+        if (!actual.equals(checksum)) {
+            throw Host.failure(source + " has the SHA-256 " + actual + ", not " + checksum
+                    + ": it is damaged, or it is the wrong file; nothing of it was installed");
+        }
+        Path directory = Files.createDirectory(host.work().resolve("etcd"));
+        host.programs().require("tar", "-xzf", archive.toString(), "-C", directory.toString(), "--no-same-owner");
+        Map<String, Path> programs = new LinkedHashMap<>();
+        for (String name : List.of("etcd", "etcdctl", "etcdutl")) { // Older releases have no etcdutl.
+            try (Stream<Path> found = Files.find(
+                    directory, Integer.MAX_VALUE, (file, its) -> its.isRegularFile() && file.endsWith(name))) {
+                found.findFirst().ifPresent(file -> programs.put(Layout.BINARIES + "/" + name, file));
+            }
+        }
+        Path etcd = programs.get(Layout.ETCD);
+        if (etcd == null) {
+            throw Host.failure("there is no etcd in " + source);
+        }
+        if (!Arrays.equals(processorOf(etcd), processorOf(host.path("/bin/sh")))) {
+            throw Host.failure(source + " does not match this machine's architecture (" + processorName(host)
+                    + "): use the matching archive; nothing was installed");
+        }
+        return programs;
+    }
+
+    private static void download(Host host, String source, Path target) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                host.cloud().fetch(source, target);
+                return;
+            } catch (IOException e) {
+                if (!source.startsWith("s3://") || attempt == ATTEMPTS_FOR_S3) {
+                    throw e;
+                }
+                host.time().pause(Duration.ofSeconds(1L << (attempt - 1)));
+            }
+        }
+    }
+
+    private static String processorName(Host host) throws IOException {
+        return host.programs().require("uname", "-m");
+    }
+
+    private static byte[] processorOf(Path program) throws IOException {
+        try (InputStream file = Files.newInputStream(program)) {
+            return Arrays.copyOfRange(
+                    Arrays.copyOf(file.readNBytes(PROCESSOR_TO), PROCESSOR_TO), PROCESSOR_FROM, PROCESSOR_TO);
+        }
+    }
+
+    /** Empty if this release is installed. */
+    Optional<Path> newEtcd() {
+        return Optional.ofNullable(programs.get(Layout.ETCD));
+    }
+}

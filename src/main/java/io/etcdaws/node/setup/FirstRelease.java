@@ -1,0 +1,76 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.Units;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Upgrades a node that {@code scripts/install} of the first release has set up, and keeps its paths working. */
+record FirstRelease(Host host) {
+    static final String OPTIONS = Layout.CONFIGURATION + "/install.options";
+    static final String REPLACED = Layout.CONFIGURATION + "/replaced";
+
+    /** It copied these to where they hide those of the package. */
+    private static final List<String> COPIED_UNITS = List.of(
+            Units.PERIODIC,
+            Units.ONCE,
+            "etcd-aws-metrics.service",
+            "etcd-aws-metrics.timer",
+            "etcd-gateway.service",
+            "etcd-gateway-restart.path",
+            "etcd-gateway-restart.service");
+
+    /** Whether it ran after {@code setup}. */
+    static boolean hasLastOptions(Machine machine) throws IOException {
+        Path old = machine.path(OPTIONS);
+        Path stored = machine.path(StoredOptions.FILE);
+        return Files.exists(old)
+                && (!Files.exists(stored)
+                        || Files.getLastModifiedTime(old).compareTo(Files.getLastModifiedTime(stored)) > 0);
+    }
+
+    /** Its options, and then its units. */
+    List<String> filesToSetAside() {
+        if (!Files.isRegularFile(host.path(OPTIONS), LinkOption.NOFOLLOW_LINKS)) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Stream.of(OPTIONS),
+                        COPIED_UNITS.stream()
+                                .map(unit -> Layout.UNITS + "/" + unit)
+                                .filter(file -> Files.isRegularFile(host.path(file))))
+                .toList();
+    }
+
+    /** Runs after etcd's units are replaced: the old ones do not let etcd-place start Java. */
+    void upgrade(List<String> files) throws IOException {
+        if (!files.isEmpty()) {
+            host.say("upgrading a node that scripts/install has set up; its options and units are kept in " + REPLACED);
+            host.machine().createDirectories(host.path(REPLACED));
+        }
+        for (String file : files) {
+            String name = file.substring(file.lastIndexOf('/') + 1);
+            Path kept = host.path(REPLACED).resolve(name);
+            if (file.equals(OPTIONS)) {
+                // It stays until the end, so that another run continues after a failure.
+                Files.copy(
+                        host.path(file), kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+            } else {
+                host.systemd().require("-q", "disable", name);
+                Files.move(host.path(file), kept, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        host.machine().link(OPTIONS, "setup.options");
+        host.machine().link(Layout.PROGRAM + "/etcd-place", "compatibility/etcd-place");
+        if (!Files.exists(host.path(Layout.BINARIES + "/etcd-aws"))) {
+            host.machine().link(Layout.BINARIES + "/etcd-aws", Layout.LAUNCHER);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.cli.Session;
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.Timing;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.rules.setup.Tls;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All that {@code setup} works with. Tests replace each part.
+ *
+ * @param work a private directory, which is deleted at the end
+ */
+public record Host(
+        Machine machine, Cloud cloud, Certificates certificates, Timing time, Path work, PrintStream errors) {
+    /** Makes the host for a run with these options, which lasts until the end of the session. */
+    public interface Opener {
+        Host open(Session session, SetupOptions options) throws IOException;
+    }
+
+    /** AWS and other servers. Calls of AWS fail with {@link io.etcdaws.aws.AwsFailure}. */
+    public interface Cloud {
+        void fetch(String source, Path target) throws IOException;
+
+        String instanceId();
+
+        String region();
+
+        /** Returns the answer of a stack that is not waiting for a signal. */
+        Optional<String> signal(String stack, String resource, boolean success);
+
+        void log(String group, String stream, String line);
+    }
+
+    /** The certificates of this node. */
+    public interface Certificates {
+        /** Changes nothing. */
+        Tls checkAuthority(String source) throws IOException;
+
+        /** Changes nothing. */
+        void checkClient(String source) throws IOException;
+
+        /** Follows the stored options, and returns the files that it has changed. A proxy waits until its certificate is published. */
+        List<String> renew() throws IOException;
+    }
+
+    static CommandFailed failure(String why) {
+        return new CommandFailed(ExitCode.FAILED, why);
+    }
+
+    Programs programs() {
+        return machine.programs();
+    }
+
+    Path path(String absolute) {
+        return machine.path(absolute);
+    }
+
+    Systemd systemd() {
+        return new Systemd(programs());
+    }
+
+    void say(String line) {
+        errors.println("etcd-aws setup: " + line);
+    }
+}

@@ -1,0 +1,130 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.aws.AwsClients;
+import io.etcdaws.aws.CloudFormation;
+import io.etcdaws.aws.CloudWatchLogs;
+import io.etcdaws.cli.Session;
+import io.etcdaws.config.Settings;
+import io.etcdaws.logging.Logging;
+import io.etcdaws.node.Downloads;
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.certificates.NodeCertificates;
+import io.etcdaws.node.certificates.Timing;
+import io.etcdaws.node.certificates.TlsOptions;
+import io.etcdaws.node.reports.UnitEnvironment;
+import io.etcdaws.rules.certificates.Authority;
+import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.rules.setup.Tls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The machine that this process runs on, with its way to AWS. */
+public final class LocalHost implements Host.Cloud, Host.Certificates {
+    private final Session session;
+    private final Machine machine;
+    private final Downloads downloads;
+    private @Nullable AwsClients aws;
+
+    LocalHost(Session session, Machine machine, Map<String, String> environment) {
+        this.session = session;
+        this.machine = machine;
+        this.downloads = new Downloads(machine.programs(), environment, this::aws);
+    }
+
+    public static Host open(Session session, SetupOptions options) throws IOException {
+        Map<String, String> environment = environment(session.environment(), options);
+        Machine machine = Machine.local(environment);
+        LocalHost local = new LocalHost(session, machine, environment);
+        Path work = Files.createTempDirectory("etcd-aws-setup");
+        session.atEnd(() -> delete(work));
+        return new Host(
+                machine, local, local, Timing.SYSTEM, work, session.terminal().errors());
+    }
+
+    /** This run uses the proxy of its options, and not that of the last run, which is still in the settings file. */
+    static Map<String, String> environment(Map<String, String> ofProcess, SetupOptions options) {
+        Map<String, String> environment = new HashMap<>(ofProcess);
+        // scripts/setup has set these for this process alone. Without them, the launcher runs other commands as etcd's
+        // user.
+        environment.remove("JVM_SETTINGS");
+        environment.remove("JVM_ARCHIVE");
+        for (String name : List.of("HTTPS_PROXY", "NO_PROXY", "AWS_CA_BUNDLE")) {
+            options.setting(name).ifPresent(value -> environment.put(name, value));
+        }
+        return environment;
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private AwsClients aws() {
+        if (aws == null) {
+            Settings settings = new UnitEnvironment(downloads.environment()).awsSettings();
+            Logging.apply(Logging.quiet(settings.log()));
+            aws = session.aws(settings);
+        }
+        return aws;
+    }
+
+    @Override
+    public void fetch(String source, Path target) throws IOException {
+        downloads.fetch(source, target);
+    }
+
+    @Override
+    public String instanceId() {
+        return aws().node().id().toString();
+    }
+
+    @Override
+    public String region() {
+        return aws().node().region();
+    }
+
+    @Override
+    public Optional<String> signal(String stack, String resource, boolean success) {
+        return new CloudFormation(aws()).signal(stack, resource, success);
+    }
+
+    @Override
+    public void log(String group, String stream, String line) {
+        CloudWatchLogs logs = new CloudWatchLogs(aws());
+        logs.createStream(group, stream);
+        logs.put(group, stream, Instant.now(), line);
+    }
+
+    private NodeCertificates certificates() {
+        return new NodeCertificates(machine, downloads, Timing.SYSTEM);
+    }
+
+    @Override
+    public Tls checkAuthority(String source) throws IOException {
+        return certificates().checkAuthority(source) == Authority.Format.SINGLE
+                ? Tls.SINGLE_AUTHORITY
+                : Tls.SEPARATE_AUTHORITIES;
+    }
+
+    @Override
+    public void checkClient(String source) throws IOException {
+        certificates().checkClient(source);
+    }
+
+    @Override
+    public List<String> renew() throws IOException {
+        return certificates().renew(TlsOptions.read(machine));
+    }
+}

@@ -1,0 +1,57 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.node.Programs.Result;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.SetupOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Runs other commands of etcd-aws through the launcher, which gives them the node's settings and etcd's user. */
+record OwnCommands(Host host, SetupOptions options) {
+    private static final String PREFIX = "before-upgrade-";
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    Result run(List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(Layout.LAUNCHER));
+        command.addAll(arguments);
+        return host.programs().show(command, host.errors()::println);
+    }
+
+    static String lastLine(Result result) {
+        return result.output().strip().lines().reduce("", (earlier, later) -> later);
+    }
+
+    /** To the snapshot location, or else to the data directory. */
+    Result saveSnapshot(String... more) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("snapshot", "save"));
+        arguments.addAll(List.of(more));
+        if (options.setting("ETCD_AWS_SNAPSHOT_LOCATION").isPresent()) {
+            return run(arguments);
+        }
+        List<Path> older;
+        try (Stream<Path> files = Files.list(host.path(Layout.DATA))) {
+            older = files.filter(file -> String.valueOf(file.getFileName()).matches(PREFIX + ".*\\.db"))
+                    .toList();
+        }
+        String file = Layout.DATA + "/" + PREFIX + TIME.format(host.time().now()) + ".db";
+        arguments.add(file);
+        Result result = run(arguments);
+        // Keeps the previous snapshot unless a new one was saved.
+        if (result.succeeded() && Files.exists(host.path(file), LinkOption.NOFOLLOW_LINKS)) {
+            for (Path old : older) {
+                if (!old.equals(host.path(file))) {
+                    Files.deleteIfExists(old);
+                }
+            }
+        }
+        return result;
+    }
+}

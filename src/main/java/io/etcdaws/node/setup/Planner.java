@@ -1,0 +1,119 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.cli.Misuse;
+import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.node.setup.SetupPlan.ClockFile;
+import io.etcdaws.node.setup.SetupPlan.File;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.Mistakes;
+import io.etcdaws.rules.setup.Restart;
+import io.etcdaws.rules.setup.SettingsFiles;
+import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.rules.setup.Tls;
+import io.etcdaws.rules.setup.Units;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Makes all checks of {@code setup}, and its plan. Writes only to the host's private directory. */
+public record Planner(Host host, SetupOptions options) {
+    private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
+    private static final String EC2_TIME = "169.254.169.123";
+
+    /** The checks that need no package. */
+    public Tls check() throws IOException, CommandFailed, Misuse {
+        refuse(Mistakes.first(options));
+        if (!host.programs().require("id", "-u").equals("0")) {
+            throw Host.failure("run this as root");
+        }
+        if (!options.isProxy()) {
+            RunningEtcd.on(host).requireDataHere();
+        }
+        Tls tls = Tls.OFF;
+        if (options.tlsAuthority().isPresent()) {
+            tls = host.certificates().checkAuthority(options.tlsAuthority().get());
+        } else if (options.tlsClient().isPresent()) {
+            host.certificates().checkClient(options.tlsClient().get());
+            tls = Tls.CLIENT;
+        }
+        refuse(Mistakes.with(tls, options));
+        return tls;
+    }
+
+    private static void refuse(Optional<String> mistake) throws Misuse {
+        if (mistake.isPresent()) {
+            throw new Misuse(mistake.get());
+        }
+    }
+
+    public SetupPlan plan() throws IOException, CommandFailed, Misuse {
+        if (Mistakes.first(options).isEmpty() && !Files.isDirectory(host.path(PACKAGED_UNITS))) {
+            throw Host.failure("the package of etcd-aws is not installed: install it, or run scripts/install");
+        }
+        Tls tls = check();
+        Optional<EtcdRelease> etcd = EtcdRelease.fetch(host, options);
+        Units units = Units.of(
+                options,
+                tls,
+                etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD)),
+                host.systemd().isEnabled(Units.ONCE));
+        List<File> files = files(tls, units);
+        Restart restart = Restart.NONE;
+        if (options.restartLimit().isPresent() && !options.isProxy()) {
+            boolean settingsChange =
+                    files.stream().anyMatch(file -> file.path().equals(Layout.ETCD_SETTINGS) && file.differs());
+            restart = RunningEtcd.on(host).planRestart(etcd.flatMap(EtcdRelease::newEtcd), settingsChange, tls);
+        }
+        Optional<DataVolume.Mount> mount = options.dataDevice().isPresent()
+                ? new DataVolume(host).plan(options.dataDevice().get())
+                : Optional.empty();
+        List<String> words = options.toStore(etcd.map(EtcdRelease::checksum).or(options::etcdChecksum));
+        return new SetupPlan(
+                options,
+                tls,
+                options.wantsSessionManager() && !new SessionManagerAgent(host).isInstalled(),
+                options.wantsEc2Clock() ? clock() : List.of(),
+                mount,
+                etcd,
+                file(StoredOptions.FILE, String.join("\n", words) + "\n", Access.PRIVATE),
+                files,
+                units,
+                new FirstRelease(host).filesToSetAside(),
+                restart);
+    }
+
+    private List<File> files(Tls tls, Units units) throws IOException {
+        List<File> files = new ArrayList<>();
+        for (Map.Entry<String, String> settings : SettingsFiles.of(options, tls).entrySet()) {
+            files.add(file(settings.getKey(), settings.getValue(), Access.PUBLIC));
+        }
+        for (String unit : units.copied()) {
+            String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));
+            files.add(file(Layout.UNITS + "/" + unit, content, Access.PUBLIC));
+        }
+        return files;
+    }
+
+    /** An image may use either systemd-timesyncd or chrony. Amazon Linux uses this time service by default. */
+    private List<ClockFile> clock() throws IOException {
+        List<ClockFile> clock = new ArrayList<>();
+        clock.add(new ClockFile(
+                file("/etc/systemd/timesyncd.conf.d/ec2.conf", "[Time]\nNTP=" + EC2_TIME + "\n", Access.PUBLIC),
+                "systemd-timesyncd.service"));
+        if (Files.isDirectory(host.path("/etc/chrony/sources.d"))) {
+            String server = "server " + EC2_TIME + " prefer iburst minpoll 4 maxpoll 4\n";
+            clock.add(
+                    new ClockFile(file("/etc/chrony/sources.d/ec2.sources", server, Access.PUBLIC), "chrony.service"));
+        }
+        return clock;
+    }
+
+    private File file(String path, String content, Access access) throws IOException {
+        return new File(path, content, access, !host.machine().read(path).equals(Optional.of(content)));
+    }
+}

@@ -1,0 +1,131 @@
+package io.etcdaws.node.setup;
+
+import static io.etcdaws.rules.setup.Layout.DATA;
+import static io.etcdaws.rules.setup.Layout.PKI;
+
+import io.etcdaws.model.EtcdVersion;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.Restart;
+import io.etcdaws.rules.setup.Tls;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Looks at the process of etcd, which is 0 if there is none. Changes nothing. */
+record RunningEtcd(Host host, long process) {
+    private static final String DATABASE = "/member/snap/db";
+
+    static RunningEtcd on(Host host) throws IOException {
+        return new RunningEtcd(host, host.systemd().etcdProcess());
+    }
+
+    /** Also readable after its file was replaced. */
+    Path program() {
+        return host.path("/proc/" + process + "/exe");
+    }
+
+    /** With another data directory, etcd would start empty. */
+    void requireDataHere() throws IOException, CommandFailed {
+        Path data = host.path(DATA);
+        String expected = (Files.exists(data) ? data.toRealPath() : data) + DATABASE;
+        Optional<String> other = openDatabase().filter(file -> !file.equals(expected));
+        if (other.isPresent()) {
+            throw Host.failure("the etcd on this machine has its data in "
+                    + other.get().replace(DATABASE, "") + ". Stop it, move the directory member to " + DATA
+                    + ", and run this again; nothing was changed");
+        }
+    }
+
+    private Optional<String> openDatabase() {
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(host.path("/proc/" + process + "/fd"))) {
+            for (Path descriptor : open) {
+                Optional<String> database = targetOf(descriptor).filter(file -> file.endsWith(DATABASE));
+                if (database.isPresent()) {
+                    return database;
+                }
+            }
+            return Optional.empty();
+        } catch (IOException | DirectoryIteratorException e) {
+            return Optional.empty(); // etcd does not run.
+        }
+    }
+
+    private static Optional<String> targetOf(Path descriptor) {
+        try {
+            return Optional.of(Files.readSymbolicLink(descriptor).toString());
+        } catch (IOException e) {
+            return Optional.empty(); // etcd has just closed it.
+        }
+    }
+
+    /** Where etcd is installed, or will be: the release, or else the package of the distribution. */
+    static String installedPath(Host host) {
+        String packaged = "/usr/bin/etcd";
+        return !Files.exists(host.path(Layout.ETCD)) && Files.exists(host.path(packaged)) ? packaged : Layout.ETCD;
+    }
+
+    Restart planRestart(Optional<Path> newEtcd, boolean settingsChange, Tls tls) throws IOException, CommandFailed {
+        if (process == 0) {
+            // The snapshot and the rollback both require a running etcd.
+            if (newEtcd.isPresent() && Files.isDirectory(host.path(DATA + "/member"))) {
+                throw Host.failure(
+                        "etcd does not run on this node. Start it before you upgrade it (systemctl start etcd),"
+                                + " or leave out --restart-etcd; nothing was changed");
+            }
+            return Restart.of(Optional.empty());
+        }
+        Path next = newEtcd.orElse(host.path(installedPath(host)));
+        Optional<Instant> written = settingsChange
+                ? Optional.empty()
+                : Optional.of(Files.getLastModifiedTime(host.path(Layout.ETCD_SETTINGS))
+                        .toInstant());
+        Restart restart = Restart.of(Optional.of(new Restart.Running(
+                Files.mismatch(program(), next) < 0, host.systemd().etcdStarted(), written)));
+        if (restart == Restart.FOR_VERSION) {
+            requireNotTooOld(next, tls);
+        }
+        return restart;
+    }
+
+    /** If a version cannot be read, the watch after the restart still finds an etcd that exits. */
+    private void requireNotTooOld(Path next, Tls tls) throws IOException, CommandFailed {
+        // etcd 3.4 needs the variable on arm64, even to print its version.
+        String printed = host.programs()
+                .run(List.of(next.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"))
+                .output();
+        Optional<EtcdVersion> cluster = versionIn(askForVersions(tls), "\"etcdcluster\": ?\"");
+        Optional<String> problem = versionIn(printed, "etcd Version: ")
+                .flatMap(version -> cluster.flatMap(it -> Restart.whyTooOld(version, it)));
+        if (problem.isPresent()) {
+            throw Host.failure(problem.get());
+        }
+    }
+
+    private String askForVersions(Tls tls) throws IOException {
+        List<String> curl = new ArrayList<>(List.of("curl", "-fsS", "--noproxy", "*", "--max-time", "5"));
+        if (tls.isOn()) {
+            curl.addAll(
+                    List.of("--cacert", PKI + "/ca.pem", "--cert", PKI + "/node.pem", "--key", PKI + "/node-key.pem"));
+        }
+        curl.add((tls.isOn() ? "https" : "http") + "://127.0.0.1:2379/version");
+        return host.programs().run(curl, Map.of()).output();
+    }
+
+    private static Optional<EtcdVersion> versionIn(String text, String before) {
+        return Pattern.compile("(?:" + before + ")(\\d+\\.\\d+)")
+                .matcher(text)
+                .results()
+                .findFirst()
+                .map((MatchResult found) -> EtcdVersion.parse(found.group(1)));
+    }
+}

@@ -1,0 +1,32 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.aws.AwsFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Installs the agent of Session Manager on an image of Debian. Amazon Linux has it. */
+record SessionManagerAgent(Host host) {
+    boolean isInstalled() throws IOException {
+        return host.programs().succeeds("systemctl", "cat", "amazon-ssm-agent.service");
+    }
+
+    /** Is the first change, so that operators can connect if a later one fails. The node also works without the agent. */
+    void install() {
+        host.say("installing the Session Manager agent");
+        try {
+            String region = host.cloud().region();
+            String domain = region.startsWith("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
+            String processor = host.programs().require("dpkg", "--print-architecture");
+            Path file = host.work().resolve("amazon-ssm-agent.deb");
+            String directory =
+                    "https://s3." + region + "." + domain + "/amazon-ssm-" + region + "/latest/debian_" + processor;
+            host.cloud().fetch(directory + "/amazon-ssm-agent.deb", file);
+            // At its first boot a system updates itself, and holds the lock.
+            host.programs()
+                    .require("apt-get", "-qq", "-y", "-o", "DPkg::Lock::Timeout=300", "install", file.toString());
+        } catch (IOException | AwsFailure e) {
+            host.say(String.valueOf(e.getMessage()));
+            host.say("the agent could not be installed: you cannot connect to this node with Session Manager");
+        }
+    }
+}

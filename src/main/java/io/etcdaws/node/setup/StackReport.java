@@ -1,0 +1,135 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.node.Programs;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.SettingsFiles;
+import io.etcdaws.rules.setup.SetupOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Tells CloudFormation how {@code setup} has ended. Does nothing without {@code --signal}. */
+public record StackReport(Host host, SetupOptions options) {
+    private static final Duration UNTIL_READY = Duration.ofMinutes(15);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final int ATTEMPTS_TO_SIGNAL = 4;
+    private static final int LONGEST_QUOTE = 350;
+    private static final int LONGEST_REASON = 2_000;
+
+    public void succeedWhenReady() throws IOException, CommandFailed {
+        if (options.signal().isEmpty()) {
+            return;
+        }
+        Instant deadline = host.time().now().plus(UNTIL_READY);
+        while (!isReady()) {
+            if (!host.time().now().isBefore(deadline)) {
+                throw Host.failure("not ready after " + UNTIL_READY.toSeconds()
+                        + " s: see journalctl -u etcd-aws -u etcd. Their last lines: " + lastLineOf("etcd-aws") + " / "
+                        + lastLineOf("etcd"));
+            }
+            host.time().pause(PAUSE);
+        }
+        if (!options.isProxy()) {
+            // Until the stack has the signal, it replaces no other node.
+            Programs.Result saved = new OwnCommands(host, options).saveSnapshot("--if-upgrading");
+            if (!saved.succeeded()) {
+                throw Host.failure("an upgrade needs a snapshot: " + OwnCommands.lastLine(saved));
+            }
+        }
+        signal(true);
+    }
+
+    /**
+     * Checks only this node. A rollback also waits for its new nodes, so if they required all members to be healthy, one broken node from
+     * the failed update would block the rollback.
+     */
+    private boolean isReady() throws IOException {
+        return switch (options.role()) {
+            case MEMBER ->
+                host.programs()
+                        .succeeds(
+                                "curl",
+                                "-fsS",
+                                "--noproxy",
+                                "*",
+                                "--max-time",
+                                "5",
+                                "http://127.0.0.1:2378/health/ready");
+            case ONCE -> host.systemd().isEtcdActive();
+            case PROXY -> host.path(Layout.STATE + "/endpoints").toFile().length() > 0;
+        };
+    }
+
+    private String lastLineOf(String program) throws IOException {
+        String line =
+                OwnCommands.lastLine(host.programs().run("journalctl", "-q", "-t", program, "-n", "1", "-o", "cat"));
+        return cut(line, LONGEST_QUOTE);
+    }
+
+    private static String cut(String text, int length) {
+        return text.substring(0, Math.min(text.length(), length));
+    }
+
+    private void signal(boolean success) throws IOException, CommandFailed {
+        String[] target = options.signal().orElseThrow().split("/", 2);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                // A stack accepts signals only during a creation or an update. A rejection at other times is harmless.
+                host.cloud()
+                        .signal(target[0], target[1], success)
+                        .ifPresent(answer -> host.say("CloudFormation is not waiting for a signal: " + answer));
+                return;
+            } catch (AwsFailure e) {
+                // The client has already repeated a call that got an answer.
+                if (e.kind() != AwsFailure.Kind.UNREACHABLE || attempt == ATTEMPTS_TO_SIGNAL) {
+                    throw Host.failure("cannot signal CloudFormation: " + e.getMessage());
+                }
+                host.time().pause(PAUSE);
+            }
+        }
+    }
+
+    /** The stack terminates an instance that has failed, with all its logs. So the reason is written elsewhere before the signal. */
+    public void fail(String reason) {
+        if (options.signal().isEmpty()) {
+            return;
+        }
+        // One line of printable ASCII, as the user data writes it.
+        String line = "etcd-aws: setup failed: "
+                + cut(reason, LONGEST_REASON).replaceAll("[^!#-\\[\\]-~]+", " ").strip();
+        try {
+            Files.writeString(
+                    host.path("/dev/console"),
+                    "\n" + line + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            host.say("cannot write the reason to the console: " + e.getMessage());
+        }
+        try {
+            options.auditLog().ifPresent(group -> log(group, line));
+            copyOfLog().ifPresent(group -> log(group, line));
+            signal(false);
+        } catch (IOException | CommandFailed | ConfigurationException e) {
+            host.say(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<String> copyOfLog() {
+        return options.auditLog().flatMap(first -> options.setting(SettingsFiles.AUDIT_LOG_COPY));
+    }
+
+    private void log(String group, String line) {
+        try {
+            host.cloud().log(group, "setup/" + host.cloud().instanceId(), line);
+        } catch (AwsFailure e) {
+            host.say("cannot send the reason to the log group " + group + ": " + e.getMessage());
+        }
+    }
+}

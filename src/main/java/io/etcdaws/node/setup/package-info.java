@@ -1,0 +1,5 @@
+/** Carries out {@code setup}: {@link io.etcdaws.node.setup.Planner} reads and checks, and {@link io.etcdaws.node.setup.Installer} changes. */
+@NullMarked
+package io.etcdaws.node.setup;
+
+import org.jspecify.annotations.NullMarked;

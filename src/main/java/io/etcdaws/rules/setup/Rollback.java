@@ -1,0 +1,45 @@
+package io.etcdaws.rules.setup;
+
+import java.util.List;
+
+/** Decides whether the old etcd is put back after a restart. etcd is watched first, because it may be healthy for a moment, and then exit. */
+public final class Rollback {
+    /** There is one look per second. */
+    static final int LOOKS_IN_A_ROW = 10;
+
+    static final int MOST_LOOKS = 30;
+
+    /** One look at etcd's unit. The process is 0 if there is none. */
+    public record Look(long process, boolean active) {}
+
+    public enum Verdict {
+        LOOK_AGAIN,
+        SUCCEEDED,
+        /** The new etcd runs, but is not healthy. The old version may be unable to read data that the new one has used. */
+        KEEP_NEW,
+        /** The old etcd still runs. */
+        PUT_FILES_BACK,
+        /** An etcd that does not stay up serves nobody, so it can restart at once. */
+        PUT_FILES_BACK_AND_RESTART
+    }
+
+    private Rollback() {}
+
+    /** The looks begin when the restart has ended, healthy or not. There is at least one. */
+    public static Verdict after(boolean healthy, long oldProcess, List<Look> looks) {
+        Look last = looks.get(looks.size() - 1);
+        if (last.process() == oldProcess && last.active()) {
+            return Verdict.PUT_FILES_BACK;
+        }
+        if (looks.size() < LOOKS_IN_A_ROW) {
+            return Verdict.LOOK_AGAIN;
+        }
+        List<Look> latest = looks.subList(looks.size() - LOOKS_IN_A_ROW, looks.size());
+        if (last.active() && latest.stream().allMatch(last::equals)) {
+            return healthy ? Verdict.SUCCEEDED : Verdict.KEEP_NEW;
+        }
+        return looks.size() >= MOST_LOOKS || latest.stream().noneMatch(Look::active)
+                ? Verdict.PUT_FILES_BACK_AND_RESTART
+                : Verdict.LOOK_AGAIN;
+    }
+}

@@ -1,0 +1,157 @@
+package io.etcdaws.commands;
+
+import static io.etcdaws.node.setup.FakeHost.program;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.node.Programs.Result;
+import io.etcdaws.node.setup.FakeHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code setup --restart-etcd} on a node whose etcd 3.5 runs as process 7. */
+class SetupUpgradeTest {
+    private static final String RESTART = "/opt/etcd-aws/etcd-aws restart-etcd";
+    private static final String SAVE = "/opt/etcd-aws/etcd-aws snapshot save";
+    private static final String OLDER_SNAPSHOT = "/var/lib/etcd/before-upgrade-1.db";
+
+    private SetupFixture setup;
+    private FakeHost host;
+    private String upgrade;
+    private String oldOptions;
+
+    private static String etcd(String version) {
+        return program("amd", "etcd Version: " + version);
+    }
+
+    @BeforeEach
+    void startEtcd(@TempDir Path directory) throws IOException {
+        setup = new SetupFixture(directory);
+        host = setup.host;
+        setup.succeeds(host.release("/old", etcd("3.5.16")));
+        oldOptions = host.read("/etc/etcd-aws/setup.options");
+        host.write("/proc/7/exe", etcd("3.5.16"));
+        host.write("/var/lib/etcd/member/snap/db", "");
+        host.write(OLDER_SNAPSHOT, "");
+        host.prints("date", String.valueOf(Instant.now().plusSeconds(60).getEpochSecond()));
+        host.prints("curl", "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}");
+        host.on(SAVE, command -> new Result(0, "saved " + host.write(command.get(3), ""), ""));
+        runs(7);
+        upgrade = "--again --restart-etcd 5m --etcd-set ETCD_A=b " + host.release("/new", etcd("3.6.17"));
+    }
+
+    private void runs(long process) {
+        host.prints("systemctl show -P MainPID", String.valueOf(process));
+        host.exits("systemctl -q is-active", process == 0 ? 3 : 0);
+    }
+
+    private void restartEnds(int exitCode, long process) {
+        host.on(RESTART, command -> {
+            runs(process);
+            return new Result(exitCode, "", exitCode == 0 ? "" : "etcd is not healthy");
+        });
+    }
+
+    private void assertRolledBack(boolean restarted) throws IOException {
+        assertEquals(etcd("3.5.16"), host.read("/usr/local/bin/etcd"));
+        assertEquals("etcdctl of " + etcd("3.5.16"), host.read("/usr/local/bin/etcdctl"));
+        assertEquals(oldOptions, host.read("/etc/etcd-aws/setup.options"));
+        assertFalse(host.read("/etc/etcd-aws/etcd.env").contains("ETCD_A"));
+        assertFalse(Files.exists(host.machine.path("/opt/etcd-aws/etcd.sha256")));
+        assertEquals(
+                restarted ? List.of("timeout 300 systemctl restart etcd.service") : List.of(), host.calls("timeout"));
+    }
+
+    @Test
+    void aNewVersionGetsASnapshotFirstWhichReplacesTheLastOne() throws IOException {
+        restartEnds(0, 8);
+
+        setup.succeeds(upgrade);
+
+        assertEquals(
+                List.of(SAVE + " /var/lib/etcd/before-upgrade-20261226T120000Z.db", RESTART + " --timeout 5m"),
+                host.calls("/opt"));
+        assertEquals(etcd("3.6.17"), host.read("/usr/local/bin/etcd"));
+        assertFalse(Files.exists(host.machine.path(OLDER_SNAPSHOT)));
+    }
+
+    @Test
+    void newSettingsNeedNoSnapshotAndNoChangeNeedsNoRestart() {
+        setup.succeeds("--again --restart-etcd 5m");
+        assertEquals(List.of(), host.calls("/opt"));
+
+        restartEnds(0, 8);
+        setup.succeeds("--again --restart-etcd 5m --etcd-set ETCD_A=b");
+        assertEquals(List.of(RESTART + " --timeout 5m"), host.calls("/opt"));
+    }
+
+    @Test
+    void withoutTheOptionEtcdKeepsRunningAndTheOperatorIsTold() {
+        assertTrue(setup.succeeds(upgrade.replace("--restart-etcd 5m", ""))
+                .contains("To use it, run: etcd-aws restart-etcd"));
+        assertEquals(List.of(), host.calls("/opt"));
+    }
+
+    @Test
+    void aFailedSnapshotPutsTheFilesBackAndKeepsEtcdAndTheLastSnapshot() throws IOException {
+        host.exits(SAVE, 8);
+
+        setup.fails(upgrade, 1, "nothing was upgraded: it said no");
+
+        assertRolledBack(false);
+        assertEquals(List.of(), host.calls(RESTART));
+        assertTrue(Files.exists(host.machine.path(OLDER_SNAPSHOT)));
+    }
+
+    @Test
+    void anEtcdThatDoesNotStartIsReplacedByTheOldOne() throws IOException {
+        restartEnds(7, 0);
+
+        setup.fails(upgrade, 1, "nothing was upgraded: etcd is not healthy");
+
+        assertRolledBack(true);
+    }
+
+    @Test
+    void anEtcdThatExitsAfterItWasHealthyIsNoSuccess() throws IOException {
+        restartEnds(0, 0);
+
+        setup.fails(upgrade, 1, "the new etcd did not keep running");
+
+        assertRolledBack(true);
+    }
+
+    @Test
+    void anEtcdThatRunsButIsNotHealthyStays() throws IOException {
+        restartEnds(7, 8);
+
+        setup.fails(upgrade, 1, "the new etcd runs, but the cluster may not be healthy");
+
+        assertEquals(etcd("3.6.17"), host.read("/usr/local/bin/etcd"));
+    }
+
+    @Test
+    void aVersionBelowThatOfTheClusterIsRefusedOnlyWithARestart() throws IOException {
+        String older = "--again " + host.release("/older", etcd("3.4.23"));
+
+        setup.refuses(older + " --restart-etcd 5m", 1, "etcd 3.4 cannot run in a cluster that has the version 3.5");
+        setup.succeeds(older);
+        setup.refuses("--again --restart-etcd 5m", 1, "etcd 3.4 cannot run");
+    }
+
+    @Test
+    void aStoppedEtcdWithDataIsStartedButNotUpgraded() throws IOException {
+        runs(0);
+
+        setup.refuses(upgrade, 1, "etcd does not run on this node");
+        setup.succeeds("--again --restart-etcd 5m");
+        assertEquals(List.of("timeout 5m systemctl start etcd.service"), host.calls("timeout"));
+    }
+}

@@ -1,0 +1,202 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.cli.Session;
+import io.etcdaws.node.Machine;
+import io.etcdaws.node.Processes;
+import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.Timing;
+import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.rules.setup.Tls;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A machine in a directory, with the package installed. Its programs succeed and print nothing, unless a test says otherwise. */
+public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificates, Programs, Timing {
+    public interface Answer {
+        Result to(List<String> command) throws IOException;
+    }
+
+    /** Of programs and of AWS, without the root directory. */
+    public final List<String> calls = new ArrayList<>();
+
+    public final Map<String, Path> downloads = new HashMap<>();
+    public final Machine machine;
+    public Tls authority = Tls.SEPARATE_AUTHORITIES;
+    public int deniedDownloads;
+
+    private final Path directory;
+    private final List<Map.Entry<String, Answer>> answers = new ArrayList<>();
+    private Instant now = Instant.parse("2026-12-26T12:00:00Z");
+
+    public FakeHost(Path directory) throws IOException {
+        this.directory = directory.toRealPath();
+        this.machine = new Machine(Files.createDirectory(this.directory.resolve("root")), this);
+        for (String unit :
+                List.of("etcd.service", "etcd.service.d/etcd-aws.conf", "etcd.service.d/etcd-aws-restrict.conf")) {
+            write("/opt/etcd-aws/systemd/" + unit, Files.readString(Path.of("scripts/systemd", unit)));
+        }
+        write("/bin/sh", program("amd", "sh"));
+        write("/dev/console", "");
+        prints("id -u", "0");
+        prints("uname -m", "x86_64");
+        for (String failing : List.of("mountpoint", "systemctl -q is-", "systemctl cat", "blkid")) {
+            exits(failing, 2);
+        }
+    }
+
+    /** Has two letters of the processor where an ELF header has it. */
+    public static String program(String processor, String rest) {
+        return " ".repeat(18) + processor + rest;
+    }
+
+    /** For each command that starts with this text. The last one counts. */
+    public void on(String start, Answer answer) {
+        answers.add(0, Map.entry(start, answer));
+    }
+
+    public void prints(String start, String output) {
+        on(start, command -> new Result(0, output, ""));
+    }
+
+    public void exits(String start, int code) {
+        on(start, command -> new Result(code, "", code == 0 ? "" : "it said no\n"));
+    }
+
+    public Path write(String file, String content) throws IOException {
+        Files.createDirectories(machine.path(file).resolveSibling(""));
+        return Files.writeString(machine.path(file), content);
+    }
+
+    public String read(String file) throws IOException {
+        return Files.readString(machine.path(file));
+    }
+
+    /** The content of each file, and the name of each directory and link. */
+    public Map<String, String> files() throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        try (Stream<Path> all = Files.walk(machine.root())) {
+            for (Path file : all.toList()) {
+                files.put(
+                        file.toString(),
+                        Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+            }
+        }
+        return files;
+    }
+
+    /** Packs an etcd, and returns the options that install it. */
+    public String release(String source, String etcd) throws IOException {
+        Path content = Files.createTempDirectory(directory, "release");
+        Files.writeString(Files.createDirectory(content.resolve("etcd-linux")).resolve("etcd"), etcd);
+        Files.writeString(content.resolve("etcd-linux/etcdctl"), "etcdctl of " + etcd);
+        Path archive = content.resolve("etcd.tar.gz");
+        run("tar", "-czf", archive.toString(), "-C", content.toString(), "etcd-linux");
+        downloads.put(source, archive);
+        return "--etcd " + source + " --etcd-sha256 "
+                + require("sha256sum", archive.toString()).substring(0, 64);
+    }
+
+    public List<String> calls(String start) {
+        return calls.stream().filter(call -> call.startsWith(start)).toList();
+    }
+
+    @Override
+    public Host open(Session session, SetupOptions options) throws IOException {
+        return new Host(
+                machine,
+                this,
+                this,
+                this,
+                Files.createTempDirectory(directory, "work"),
+                session.terminal().errors());
+    }
+
+    @Override
+    public Result run(List<String> command, Map<String, String> variables) throws IOException {
+        if (Set.of("tar", "sha256sum").contains(command.get(0))) {
+            return new Processes(System.getenv()).run(command, variables);
+        }
+        String line = String.join(" ", command).replace(machine.root().toString(), "");
+        calls.add(line);
+        for (Map.Entry<String, Answer> answer : answers) {
+            if (line.startsWith(answer.getKey())) {
+                return answer.getValue().to(command);
+            }
+        }
+        // A program of a release prints its own content.
+        return new Result(0, line.endsWith(" --version") ? Files.readString(Path.of(command.get(0))) : "", "");
+    }
+
+    @Override
+    public void fetch(String source, Path target) throws IOException {
+        calls.add("fetch " + source);
+        Path file = downloads.get(source);
+        if (file == null || deniedDownloads-- > 0) {
+            throw new IOException("cannot fetch " + source);
+        }
+        Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    @Override
+    public String instanceId() {
+        return "i-1";
+    }
+
+    @Override
+    public String region() {
+        return "eu-west-1";
+    }
+
+    @Override
+    public Optional<String> signal(String stack, String resource, boolean success) {
+        calls.add("aws signal " + stack + " " + resource + " " + success);
+        return Optional.empty();
+    }
+
+    @Override
+    public void log(String group, String stream, String line) {
+        calls.add("aws log " + group + " " + stream + " " + line);
+    }
+
+    @Override
+    public Tls checkAuthority(String source) throws IOException {
+        checkClient(source);
+        return authority;
+    }
+
+    @Override
+    public void checkClient(String source) throws IOException {
+        if (source.equals("/missing")) {
+            throw new IOException("cannot read /missing");
+        }
+    }
+
+    @Override
+    public List<String> renew() {
+        calls.add("renew");
+        return List.of();
+    }
+
+    @Override
+    public Instant now() {
+        return now;
+    }
+
+    @Override
+    public void pause(Duration time) {
+        now = now.plus(time);
+    }
+}
