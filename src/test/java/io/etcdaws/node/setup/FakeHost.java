@@ -37,6 +37,9 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
 
+    /** Whether the real clients call the servers that the environment names. */
+    public boolean usesSdk;
+
     private final Path directory;
     private final List<Map.Entry<String, Answer>> answers = new ArrayList<>();
     private Instant now = Instant.parse("2026-12-26T12:00:00Z");
@@ -115,9 +118,11 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
 
     @Override
     public Host open(Session session, SetupOptions options) throws IOException {
+        Host.Cloud cloud =
+                usesSdk ? new LocalHost(session, machine, LocalHost.environment(session.environment(), options)) : this;
         return new Host(
                 machine,
-                this,
+                cloud,
                 this,
                 this,
                 Files.createTempDirectory(directory, "work"),
