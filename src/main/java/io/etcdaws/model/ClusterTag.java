@@ -103,7 +103,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
         String present = at < 0 ? text : text.substring(0, at);
         List<String> replaced = at < 0
                 ? List.of()
-                : List.of(text.substring(at + REPLACES.length()).trim().split(" +"));
+                : List.of(text.substring(at + REPLACES.length()).strip().split("\\p{javaWhitespace}+"));
         int on = present.indexOf(ON);
         boolean replace = present.startsWith(REPLACING);
         if ((replace || present.startsWith(RESTORING)) && on > RESTORING.length()) {

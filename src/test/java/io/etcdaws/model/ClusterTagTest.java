@@ -31,6 +31,18 @@ class ClusterTagTest {
         assertTrue(ClusterTag.parse(text).isReadable());
     }
 
+    /** Found by the fuzzer: a control character was dropped whenever it came last. */
+    @Test
+    void meansTheSameAfterItIsWrittenBack() {
+        ClusterTag tag = ClusterTag.parse("a replaces b\0 a");
+        assertEquals(tag, ClusterTag.parse(tag.toString()));
+    }
+
+    @Test
+    void anyWhitespaceSeparatesReplacedClusters() {
+        assertEquals(ClusterTag.parse("c3 replaces c2 c1"), ClusterTag.parse("c3 replaces c2\tc1\r\n"));
+    }
+
     @Test
     void ignoresSpacesAroundTheValue() {
         assertEquals(ClusterTag.of(FIRST), ClusterTag.parse(" c1 "));
