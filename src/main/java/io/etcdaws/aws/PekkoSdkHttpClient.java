@@ -1,5 +1,6 @@
 package io.etcdaws.aws;
 
+import io.etcdaws.files.LimitedFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,12 +41,15 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 
 /**
  * Runs the AWS SDK's requests over Pekko HTTP, so that there is one HTTP stack. Signed headers are sent unchanged. Each
- * request has one timeout and is not retried. Responses must fit into memory.
+ * request has one timeout and is not retried. Responses are read whole, up to a limit.
  */
 public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
     /** Pekko HTTP sets these itself. */
     private static final Set<String> MADE_BY_PEKKO =
             Set.of("content-length", "transfer-encoding", "connection", "expect");
+
+    /** The largest real ones have 2 MiB: a part of a snapshot, or a page of instances. */
+    private static final int LARGEST_ANSWER_BYTES = 8 * LimitedFile.MIB;
 
     private final PooledHttp http;
 
@@ -63,7 +67,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
         HttpRequest request =
                 toPekko(execution.request(), entity(execution.request(), execution.requestContentPublisher()));
         SdkAsyncHttpResponseHandler handler = execution.responseHandler();
-        return http.send(request, Integer.MAX_VALUE)
+        return http.send(request, LARGEST_ANSWER_BYTES)
                 .thenAccept(response -> {
                     handler.onHeaders(toSdk(response.head()));
                     handler.onStream(SdkPublisher.fromIterable(response.body().getByteBuffers()));
@@ -83,7 +87,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
                 .map(ContentStreamProvider::newStream)
                 .orElseGet(InputStream::nullInputStream)) {
             RequestEntity body = HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, content.readAllBytes());
-            PooledHttp.Response response = http.send(toPekko(execution.httpRequest(), body), Integer.MAX_VALUE)
+            PooledHttp.Response response = http.send(toPekko(execution.httpRequest(), body), LARGEST_ANSWER_BYTES)
                     .toCompletableFuture()
                     .join();
             return HttpExecuteResponse.builder()

@@ -76,7 +76,7 @@ final class PooledHttp {
     }
 
     /** Reads the whole response, or fails with {@link Unreachable}. */
-    CompletionStage<Response> send(HttpRequest request, long maxBytes) {
+    CompletionStage<Response> send(HttpRequest request, int maxBytes) {
         URI uri = URI.create(request.getUri().toString());
         String origin = uri.getScheme() + "://" + uri.getRawAuthority();
         Route route = routeTo(request.getUri());
@@ -92,7 +92,8 @@ final class PooledHttp {
                 .handle((response, failure) -> {
                     TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
                     if (failure != null) {
-                        throw new CompletionException(Unreachable.of(origin, route.proxy(), timeout, failure));
+                        throw new CompletionException(
+                                Unreachable.of(origin, route.proxy(), timeout, maxBytes, failure));
                     }
                     return response;
                 });
@@ -128,7 +129,7 @@ final class PooledHttp {
         return response;
     }
 
-    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes) {
+    private CompletionStage<Response> readBody(HttpResponse head, int maxBytes) {
         return head.entity()
                 .toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
                 .thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());

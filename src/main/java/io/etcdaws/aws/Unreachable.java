@@ -1,5 +1,6 @@
 package io.etcdaws.aws;
 
+import io.etcdaws.files.LimitedFile;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -8,6 +9,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 
 /** An HTTP server did not answer completely, or cannot be trusted. */
 final class Unreachable extends IOException {
@@ -25,11 +28,17 @@ final class Unreachable extends IOException {
         this.advice = advice;
     }
 
-    static Unreachable of(String origin, Optional<ProxyServer> proxy, Duration timeout, Throwable cause) {
+    static Unreachable of(String origin, Optional<ProxyServer> proxy, Duration timeout, int maxBytes, Throwable cause) {
         String server = origin + proxy.map(it -> " through " + it).orElse("");
         if (isAboutCertificate(cause)) {
             return new Unreachable(
                     "the certificate of " + server + " is not trusted: " + describe(cause), ABOUT_CERTIFICATES, cause);
+        }
+        if (isAboutSize(cause)) {
+            return new Unreachable(
+                    "the answer of " + server + " is larger than the limit of " + LimitedFile.describe(maxBytes),
+                    "Check that the endpoint and the proxy are the right ones",
+                    cause);
         }
         String why =
                 cause instanceof TimeoutException ? " within " + timeout.toMillis() + " ms" : ": " + describe(cause);
@@ -47,6 +56,14 @@ final class Unreachable extends IOException {
     private static boolean isAboutCertificate(Throwable failure) {
         return failure instanceof CertificateException
                 || (failure.getCause() != null && isAboutCertificate(failure.getCause()));
+    }
+
+    /** Pekko has no exception of its own for a body that exceeds the limit while it is read. */
+    private static boolean isAboutSize(Throwable failure) {
+        return failure instanceof EntityStreamSizeException
+                || (failure instanceof EntityStreamException
+                        && String.valueOf(failure.getMessage()).contains("too large"))
+                || (failure.getCause() != null && isAboutSize(failure.getCause()));
     }
 
     private static String describe(Throwable failure) {

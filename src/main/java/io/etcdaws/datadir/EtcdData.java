@@ -1,12 +1,14 @@
 package io.etcdaws.datadir;
 
 import io.etcdaws.files.AtomicFile;
+import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.rules.membership.InstanceNote;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -30,6 +32,7 @@ import java.util.stream.Stream;
  * member, so every doubt counts as unknown.
  */
 public final class EtcdData {
+    private static final int LARGEST_NOTE_BYTES = 64 * LimitedFile.KIB;
     private static final String MEMBER = "member";
     private static final DateTimeFormatter DATED =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -134,7 +137,7 @@ public final class EtcdData {
 
     private String readNote() throws IOException {
         try {
-            return new String(Files.readAllBytes(path.resolve(InstanceNote.FILE)), StandardCharsets.UTF_8);
+            return LimitedFile.readText(path.resolve(InstanceNote.FILE), LARGEST_NOTE_BYTES);
         } catch (NoSuchFileException e) {
             return "";
         }
@@ -223,11 +226,22 @@ public final class EtcdData {
         try (Stream<Path> states = Files.list(member.resolve("snap"))) {
             Optional<Path> latest =
                     states.filter(file -> file.toString().endsWith(".snap")).max(Comparator.naturalOrder());
-            return latest.isPresent()
-                    && Files.readString(latest.get(), StandardCharsets.ISO_8859_1)
-                            .contains("\"Path\":\"/1/");
+            return latest.isPresent() && contains(latest.get(), "\"Path\":\"/1/");
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Reads in parts, because the file has no limit. */
+    private static boolean contains(Path file, String wanted) throws IOException {
+        try (InputStream content = Files.newInputStream(file)) {
+            byte[] part = new byte[64 * LimitedFile.KIB];
+            String text = "";
+            for (int count = content.read(part); count >= 0 && !text.contains(wanted); count = content.read(part)) {
+                text = text.substring(Math.max(0, text.length() - wanted.length()))
+                        + new String(part, 0, count, StandardCharsets.ISO_8859_1);
+            }
+            return text.contains(wanted);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.datadir;
 
+import io.etcdaws.files.LimitedFile;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -63,7 +64,7 @@ final class EtcdProcess {
                         options.add(name.group(1).toLowerCase(Locale.ROOT).replace('_', '-')));
         Matcher file = CONFIGURATION_FILE.matcher(flags + variables);
         if (file.find()) {
-            String text = Files.readString(process.resolve("cwd").resolve(file.group(1)));
+            String text = LimitedFile.readText(process.resolve("cwd").resolve(file.group(1)), LimitedFile.MIB);
             KEY.matcher(text).results().forEach(key -> options.add(key.group(1)));
         }
         return options;

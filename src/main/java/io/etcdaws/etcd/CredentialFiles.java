@@ -1,8 +1,10 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.Credentials.Login;
+import io.etcdaws.files.FileTooLargeException;
+import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CredentialFiles {
     private static final Logger log = LoggerFactory.getLogger(CredentialFiles.class);
-    private static final long LARGEST_FILE_BYTES = 4 * 1024 * 1024;
 
     private final EtcdSettings settings;
     private Map<Path, String> lastContent = Map.of();
@@ -87,10 +88,9 @@ public final class CredentialFiles {
             if (Files.isDirectory(file)) {
                 throw new CredentialsException("the file " + file + " is a directory");
             }
-            if (Files.size(file) > LARGEST_FILE_BYTES) {
-                throw new CredentialsException("the file " + file + " is larger than " + LARGEST_FILE_BYTES + " bytes");
-            }
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            return TextFile.decode(LimitedFile.readBytes(file, Pem.LARGEST_FILE_BYTES));
+        } catch (FileTooLargeException e) {
+            throw new CredentialsException("the file " + file + " is " + e.getReason(), e);
         } catch (NoSuchFileException e) {
             throw new CredentialsException("the file " + file + " does not exist", e);
         } catch (AccessDeniedException e) {

@@ -1,5 +1,6 @@
 package io.etcdaws.etcd;
 
+import io.etcdaws.files.LimitedFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
@@ -24,6 +25,9 @@ import java.util.regex.Pattern;
 
 /** A PEM file as openssl and cfssl write it, with several blocks and comments. */
 public record Pem(Path file, String text) {
+    /** Also for files with a password or token. */
+    public static final int LARGEST_FILE_BYTES = 4 * LimitedFile.MIB;
+
     private record Block(String label, String body) {}
 
     // RFC 7468. Text between the blocks is skipped.

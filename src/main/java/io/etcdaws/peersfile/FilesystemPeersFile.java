@@ -1,6 +1,8 @@
 package io.etcdaws.peersfile;
 
 import io.etcdaws.files.AtomicFile;
+import io.etcdaws.files.FileTooLargeException;
+import io.etcdaws.files.LimitedFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /**
  * A peers file on disk, replaced atomically. A symbolic link stays, and its target is replaced. A missing directory is
@@ -21,6 +24,7 @@ import java.util.Set;
 public record FilesystemPeersFile(Path path) implements PeersFile {
     private static final Set<PosixFilePermission> DIRECTORY_MODE = PosixFilePermissions.fromString("rwxr-xr-x");
     private static final int MOST_LINKS = 40;
+    private static final int LARGEST_BYTES = LimitedFile.MIB;
 
     public static FilesystemPeersFile at(Path path) {
         return new FilesystemPeersFile(path.toAbsolutePath());
@@ -29,8 +33,10 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     @Override
     public Optional<String> content() {
         try {
-            return Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
-                    .filter(text -> !text.isEmpty());
+            return Optional.of(LimitedFile.readText(path, LARGEST_BYTES)).filter(text -> !text.isEmpty());
+        } catch (FileTooLargeException e) {
+            LoggerFactory.getLogger(FilesystemPeersFile.class).warn("cannot read the peers file {}", e.getMessage());
+            return Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -87,6 +93,11 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
             throw new WriteProblem("it is not a regular file. Remove it, or set peers-file.path to another file");
+        }
+        // The path probably names another file, which must not be lost.
+        if (target.toFile().length() > LARGEST_BYTES) {
+            throw new WriteProblem("it is larger than the limit of " + LimitedFile.describe(LARGEST_BYTES)
+                    + ". Remove it, or set peers-file.path to another file");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;
@@ -87,7 +88,7 @@ final class RestoredData {
     /** The request that is being restored, if a restore has begun. */
     Optional<String> begun() throws IOException {
         Path note = directory.resolve(WORK).resolve(REQUEST);
-        return Files.exists(note) ? Optional.of(Files.readString(note)) : Optional.empty();
+        return Files.exists(note) ? Optional.of(LimitedFile.readText(note, 64 * LimitedFile.KIB)) : Optional.empty();
     }
 
     /** The cluster of the data that is prepared, and not in place yet. */

@@ -19,6 +19,8 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
  * Periodic mode does this with a heap of 40 MB.
  */
 public final class S3Store implements SnapshotStore {
+    private static final int MOST_FILES = 100_000;
+
     private final URI location;
     private final S3Bucket bucket;
     private final String prefix;
@@ -40,15 +42,18 @@ public final class S3Store implements SnapshotStore {
     @Override
     public List<String> list(String below) throws IOException {
         List<String> found = bucket.call("s3:ListBucket", s3 -> {
-            List<String> keys = new ArrayList<>();
+            List<String> names = new ArrayList<>();
             return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name()).prefix(prefix + below))
-                    .subscribe(page -> page.contents().forEach(it -> keys.add(it.key())))
-                    .thenApply(done -> keys);
+                    .contents()
+                    .limit(MOST_FILES + 1)
+                    .subscribe(it -> names.add(it.key().substring(prefix.length())))
+                    .thenApply(done -> names);
         });
-        return found.stream()
-                .map(key -> key.substring(prefix.length()))
-                .sorted()
-                .toList();
+        if (found.size() > MOST_FILES) {
+            throw new IOException(location + "/" + below + " has more than the limit of " + MOST_FILES
+                    + " files. Delete old snapshots there, or move other files away");
+        }
+        return found.stream().sorted().toList();
     }
 
     @Override

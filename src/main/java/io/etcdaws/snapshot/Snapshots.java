@@ -3,6 +3,8 @@ package io.etcdaws.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.files.FileTooLargeException;
+import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
 public final class Snapshots {
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
+    private static final int LARGEST_DESCRIPTION_BYTES = 256 * LimitedFile.KIB;
     private static final String DRILLED = ".drilled";
     private static final String FAILED = ".failed";
     private static final Comparator<SnapshotId> NEWEST_FIRST =
@@ -133,7 +136,8 @@ public final class Snapshots {
     public Optional<Snapshot> find(SnapshotId id) throws IOException {
         String name = prefix + id;
         try (InputStream file = store.open(name + DESCRIPTION)) {
-            return Optional.of(Snapshot.parse(id, new String(file.readAllBytes(), UTF_8)));
+            return Optional.of(Snapshot.parse(
+                    id, new String(LimitedFile.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
         } catch (NoSuchFileException e) {
             for (String other : store.list(name + ".")) {
                 if (isUnknown(other.substring(name.length()))) {
@@ -141,6 +145,10 @@ public final class Snapshots {
                 }
             }
             return Optional.empty();
+        } catch (FileTooLargeException e) {
+            throw unknownFormat(
+                    name + DESCRIPTION,
+                    "it is larger than the limit of " + LimitedFile.describe(LARGEST_DESCRIPTION_BYTES));
         } catch (IllegalArgumentException e) {
             throw unknownFormat(name + DESCRIPTION, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -266,7 +274,8 @@ public final class Snapshots {
             return Optional.empty();
         }
         try (InputStream reason = store.open(prefix + failed.get() + FAILED)) {
-            return Optional.of(failed.get() + ": " + new String(reason.readAllBytes(), UTF_8).strip());
+            return Optional.of(
+                    failed.get() + ": " + new String(reason.readNBytes(LARGEST_DESCRIPTION_BYTES), UTF_8).strip());
         } catch (NoSuchFileException e) {
             return Optional.empty(); // another node has just repeated it
         }

@@ -107,6 +107,20 @@ class PekkoSdkHttpClientTest extends HttpFixture {
     }
 
     @Test
+    void refusesAnEndlessAnswerAndNamesTheLimit() {
+        String mebibyte = "x".repeat(1 << 20);
+        for (String answer : List.of(
+                "Content-Length: 99999999999\r\n\r\n" + mebibyte.repeat(9),
+                "Transfer-Encoding: chunked\r\n\r\n" + ("100000\r\n" + mebibyte + "\r\n").repeat(9),
+                "\r\n" + mebibyte.repeat(9))) {
+            server.on("POST /", new ScriptedServer.Answer("HTTP/1.1 200 OK\r\n" + answer, ScriptedServer.Then.HANGS));
+            assertEquals(
+                    "the answer of " + server.url() + " is larger than the limit of 8 MiB",
+                    assertUnreachable(server.url()));
+        }
+    }
+
+    @Test
     void sendsWhatWasSignedAsItIs() {
         Map<String, String> headers = Map.of(
                 "Host", "some.name:4566",

@@ -12,6 +12,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.rules.membership.InstanceNote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,24 @@ final class EtcdDataTest {
         Files.createDirectories(directory.resolve("fresh-disk/lost+found"));
         assertEquals(DataDirectory.EMPTY, found(directory.resolve(name), true));
         assertEquals(DataDirectory.UNKNOWN, found(directory.resolve(name), false));
+    }
+
+    @Test
+    void namesTheLimitOfAHugeNote() throws IOException {
+        writeLog(Samples.writeAheadLog(0));
+        Files.write(directory.resolve(InstanceNote.FILE), new byte[100_000]);
+        String found = found(directory, true).toString();
+        assertTrue(found.contains("larger than the limit of 64 KiB"), found);
+    }
+
+    @Test
+    void findsAKeyOfV2AnywhereInALargeState() throws IOException {
+        Path state = Files.createDirectories(directory.resolve("member/snap")).resolve("1.snap");
+        EtcdData data = new EtcdData(directory, Origin.SETTING, Optional.empty());
+        Files.writeString(state, "x".repeat(65_530) + "\"Path\":\"/1/a\"" + "x".repeat(100_000));
+        assertTrue(data.hasV2Keys());
+        Files.writeString(state, "x".repeat(65_530) + "\"Path\":\"/0/a\"");
+        assertFalse(data.hasV2Keys());
     }
 
     @Test

@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.etcd.Credentials.Expiry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -45,6 +46,28 @@ class CredentialFilesTest {
     @BeforeEach
     void writeValidFiles() throws IOException {
         settings.useTls(folder, CA, CLIENT_CERTIFICATE, CLIENT_KEY_SEC1);
+    }
+
+    @Test
+    void refusesABundleWithABlockThatIsCutOff() {
+        String cut = OTHER_CA.substring(0, 200);
+        for (String bundle : List.of(CA + cut, CA + cut + "\n" + CA)) {
+            assertEquals(
+                    "the file test.pem contains an incomplete block 'CERTIFICATE' at line "
+                            + (CA.lines().count() + 1),
+                    assertThrows(CredentialsException.class, () -> pem(bundle).certificates())
+                            .getMessage());
+        }
+    }
+
+    @Test
+    void readsAFileAsPowerShellWritesItAndRefusesAHugeOne() throws Exception {
+        Files.writeString(folder.resolve("ca.pem"), "\ufeff" + CA.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+        assertEquals(List.of(), files().load().warnings());
+        Files.write(folder.resolve("ca.pem"), new byte[5_000_000]);
+        String message = String.valueOf(
+                assertThrows(CredentialsException.class, () -> files().load()).getMessage());
+        assertTrue(message.contains("ca.pem is larger than the limit of 4 MiB"), message);
     }
 
     @Test

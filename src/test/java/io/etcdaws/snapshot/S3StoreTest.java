@@ -197,6 +197,16 @@ class S3StoreTest {
     }
 
     @Test
+    void refusesAnEndlessList() {
+        String page = "<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>"
+                + "<Contents><Key>etcd/a</Key></Contents>".repeat(10_000);
+        fail("List", 20, xml(200, "<ListBucketResult>" + page + "</ListBucketResult>"));
+        String message = String.valueOf(
+                assertThrows(IOException.class, () -> store.list("")).getMessage());
+        assertTrue(message.contains("more than the limit of 100000 files"), message);
+    }
+
+    @Test
     void givesUpIfTheBucketsOwnRegionRedirects() {
         fail("List", 9, error(301, "PermanentRedirect", "Use the specified endpoint.", REGION));
         assertSays(() -> run("List"), "PermanentRedirect", "Check snapshot.endpoint");

@@ -62,6 +62,21 @@ class SnapshotsTest {
     }
 
     @Test
+    void refusesAHugeOrDeepDescriptionByName() throws IOException {
+        Path file = directory.resolve("group/" + ID + ".json");
+        Files.createDirectories(file.resolveSibling(""));
+        for (int size : List.of(5000, 300_000)) {
+            Files.writeString(file, "[".repeat(size));
+            String message = String.valueOf(
+                    assertThrows(IOException.class, () -> snapshots.find(ID)).getMessage());
+            assertTrue(
+                    message.contains(ID + ".json")
+                            && message.contains(size == 5000 ? "not valid JSON" : "limit of 256 KiB"),
+                    message);
+        }
+    }
+
+    @Test
     void readsTheNameItWrites() {
         assertEquals("cdf818194e3a8c32/2026-12-17T123000Z", ID.toString());
         assertEquals(Optional.of(ID), SnapshotId.parse(ID.toString()));
