@@ -51,4 +51,6 @@ HEALTHCHECK --interval=60s --timeout=10s --start-period=60s \
     CMD ["/opt/etcd-aws/java/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx8m", "-cp", "/opt/etcd-aws", "Health", "http://127.0.0.1:2378/health/live"]
 # A single malloc arena keeps the program within 128 MiB.
 ENV MALLOC_ARENA_MAX=1
+# Without a locale, Java cannot use paths that are not ASCII.
+ENV LC_ALL=C.UTF-8
 ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:SharedArchiveFile=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms8m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/etcd-aws/etcd-aws.jar"]

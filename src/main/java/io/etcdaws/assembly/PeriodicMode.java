@@ -2,13 +2,13 @@ package io.etcdaws.assembly;
 
 import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.Settings;
+import io.etcdaws.files.LimitedFile;
 import io.etcdaws.logging.Logging;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RunResult;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -126,7 +126,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     /** Empty if the file is not readable; loading it gives the reason. */
     private static Optional<String> read(Path file) {
         try {
-            return Optional.of(Files.readString(file));
+            return Optional.of(LimitedFile.readText(file, Settings.LARGEST_FILE_BYTES));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -3,12 +3,14 @@ package io.etcdaws.cli;
 import io.etcdaws.assembly.Version;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.config.TypedPath;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,8 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             return refuse(e.getMessage() + " (see " + parser.command().usage().fullName() + " --help)", format);
         } catch (ConfigurationException e) {
             return refuse("configuration error: " + e.getMessage(), format);
+        } catch (InvalidPathException e) {
+            return refuse("'" + e.getInput() + "': " + TypedPath.NOT_ENCODABLE, format);
         } catch (Exception | Error e) {
             log().error("this is a bug, please report it", e);
             return print(Report.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);

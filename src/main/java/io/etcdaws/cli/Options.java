@@ -1,6 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.config.Durations;
+import io.etcdaws.config.TypedPath;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -16,8 +17,8 @@ public final class Options {
     public static final Option<Boolean> ONCE =
             Option.flag("--once", "Decide how etcd starts on this node, write the peers file, and exit.");
 
-    public static final Option<Path> CONFIG =
-            Option.of("--config", "FILE", Path::of, "A configuration file (HOCON) that overrides the defaults.");
+    public static final Option<Path> CONFIG = Option.of(
+            "--config", "FILE", TypedPath::parse, "A configuration file (HOCON) that overrides the defaults.");
 
     public static final Option<OutputFormat> OUTPUT =
             Option.of("--output", "FORMAT", OutputFormat::parse, "The output format: text (default) or json.");

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class EnvironmentVariables {
     static final String ETCD_DATA_DIR = "ETCD_DATA_DIR";
 
-    private static final String ETCD_WAL_DIR = "ETCD_WAL_DIR";
+    static final String ETCD_WAL_DIR = "ETCD_WAL_DIR";
     static final String PREFIX = "ETCD_AWS_";
 
     /** Other variables and their keys; later ones override earlier ones. */
@@ -67,7 +67,7 @@ final class EnvironmentVariables {
 
     private void add(List<GivenValue> given, String variable, String key) {
         if (isSet(variable)) {
-            given.add(new GivenValue(key, value(variable), origin(variable)));
+            given.add(new GivenValue(key, environment.getOrDefault(variable, "").strip(), origin(variable)));
         }
     }
 
@@ -76,7 +76,7 @@ final class EnvironmentVariables {
     }
 
     private String value(String variable) {
-        return environment.getOrDefault(variable, "").strip();
+        return TypedText.unquote(environment.getOrDefault(variable, ""));
     }
 
     static String origin(String variable) {

@@ -115,7 +115,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
     /** The name and value of a variable. Lower case wins, as in curl. */
     private Optional<Map.Entry<String, String>> variable(String lowerCase) {
         return Stream.of(lowerCase, lowerCase.toUpperCase(Locale.ROOT))
-                .map(name -> Map.entry(name, environment.getOrDefault(name, "").strip()))
+                .map(name -> Map.entry(name, TypedText.unquote(environment.getOrDefault(name, ""))))
                 .filter(variable -> !variable.getValue().isEmpty())
                 .findFirst();
     }

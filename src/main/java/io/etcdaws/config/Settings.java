@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.etcd.EtcdSettings;
+import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.ChangeCommand;
 import io.etcdaws.peersfile.PeersFileSettings;
@@ -42,6 +43,9 @@ public record Settings(
         LogPart log,
         Config libraries,
         List<String> warnings) {
+
+    /** The limit for the configuration file, together with all that it includes. */
+    public static final int LARGEST_FILE_BYTES = 256 * LimitedFile.KIB;
 
     /** etcd's data directory, and who has named it. */
     public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {

@@ -70,7 +70,9 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         Origin given =
                 reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : Origin.SETTING;
         return new DataDirectoryPart(
-                reader.path(key), reader.isGiven(key) ? given : Origin.DEFAULT, reader.optionalPath("etcd.wal-dir"));
+                reader.dataPath(key).orElseThrow(() -> reader.invalid(key, "a path")),
+                reader.isGiven(key) ? given : Origin.DEFAULT,
+                reader.dataPath("etcd.wal-dir"));
     }
 
     private ReconcileSettings reconcile(Mode mode) {
@@ -252,7 +254,19 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     private List<String> warnings(EtcdSettings etcd, Policy policy, Duration onceTimeout) {
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(reader.warnings());
+        for (String key : List.of("etcd.data-dir", "etcd.wal-dir")) {
+            if (reader.isRelative(key)) {
+                warnings.add(reader.describeKey(key) + ", which means " + reader.path(key)
+                        + " here. Use an absolute path without quotes");
+            }
+        }
+        for (String key : List.of("etcd.cluster-token", "group.cluster-tag")) {
+            if (reader.hasQuotes(key)) {
+                warnings.add(reader.describeKey(key)
+                        + ", and its quotes count as part of it. It must be the same on all nodes");
+            }
+        }
         if (etcd.insecureSkipVerify()) {
             warnings.add(reader.describeKey("etcd.tls.insecure-skip-verify")
                     + ": an attacker who answers in place of a peer can make etcd-aws remove members");

@@ -2,14 +2,16 @@ package io.etcdaws.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigOrigin;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.Pem;
+import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.TextFile;
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and checks single values. {@code given} has those that were set; {@code merged} adds the defaults. */
-public record SettingsReader(Config given, Config merged) {
+/** Reads and checks single values. {@code given} has those that were set; {@code merged} adds the defaults; {@code warnings} are about the file. */
+public record SettingsReader(Config given, Config merged, List<String> warnings) {
     private static final int HIGHEST_PORT = 65535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+\\]|[^:\\[\\]\\s]+):(\\d{1,5})");
 
@@ -44,6 +46,9 @@ public record SettingsReader(Config given, Config merged) {
     }
 
     Optional<String> optionalText(String key) {
+        if (value(key).contains("\ufffd")) {
+            throw invalid(key, "text in UTF-8");
+        }
         return isSet(key) ? Optional.of(value(key)) : Optional.empty();
     }
 
@@ -51,13 +56,42 @@ public record SettingsReader(Config given, Config merged) {
         return !value(key).isEmpty();
     }
 
+    /** Docker's --env-file leaves quotes in a value, and HOCON leaves single quotes. */
     private String value(String key) {
-        return String.valueOf(merged.getValue(full(key)).unwrapped()).strip();
+        String text = String.valueOf(merged.getValue(full(key)).unwrapped());
+        String unquoted = TypedText.unquote(text);
+        boolean quotedProgram = key.equals("peers-file.on-change") && new File(unquoted).exists();
+        return isLiteral(key) || quotedProgram ? text.strip() : unquoted;
+    }
+
+    /** Without its quotes, a token or tag that is in use would be another one. And etcd keeps the quotes in its variables. */
+    private boolean isLiteral(String key) {
+        return key.equals("etcd.cluster-token") || key.equals("group.cluster-tag") || isFromEtcd(key);
+    }
+
+    boolean isFromEtcd(String key) {
+        return comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) || comesFrom(key, EnvironmentVariables.ETCD_WAL_DIR);
+    }
+
+    boolean hasQuotes(String key) {
+        return !TypedText.unquote(value(key)).equals(value(key));
     }
 
     Optional<List<String>> words(String key) {
+        requireEncodable(key);
         String allowed = "a program and its arguments, with every quote closed";
-        return optional(key, ShellWords::split, words -> !words.get(0).isEmpty(), allowed);
+        return optional(
+                key,
+                ShellWords::split,
+                words -> !words.isEmpty() && !words.get(0).isEmpty(),
+                allowed);
+    }
+
+    /** Java encodes paths and the arguments of programs as the locale says. */
+    private void requireEncodable(String key) {
+        if (!TypedPath.isEncodable(value(key))) {
+            throw new ConfigurationException(describeKey(key) + ": " + TypedPath.NOT_ENCODABLE);
+        }
     }
 
     int port(String key) {
@@ -104,7 +138,35 @@ public record SettingsReader(Config given, Config merged) {
     }
 
     Optional<Path> optionalPath(String key) {
-        return optional(key, text -> Path.of(text).toAbsolutePath(), path -> true, "a path");
+        requireEncodable(key);
+        Optional<Path> path = optional(key, Path::of, it -> true, "a path");
+        if (!isFromEtcd(key) && path.filter(TypedPath::looksMistyped).isPresent()) {
+            throw invalid(key, "a plain path, without ~, $, quotes, control characters or a comment");
+        }
+        return path.map(Path::toAbsolutePath);
+    }
+
+    /**
+     * A directory of etcd. A wrong one looks like a lost disk, and the member would be removed. So a relative path must
+     * prove that it is right.
+     */
+    Optional<Path> dataPath(String key) {
+        Optional<Path> path = optionalPath(key);
+        if (isRelative(key)
+                && !isFromEtcd(key)
+                && path.filter(SettingsReader::holdsData).isEmpty()) {
+            throw invalid(key, "an absolute path, because " + path.orElseThrow() + " has no data of etcd");
+        }
+        return path;
+    }
+
+    boolean isRelative(String key) {
+        return isSet(key) && !value(key).startsWith("/");
+    }
+
+    private static boolean holdsData(Path directory) {
+        String[] names = directory.toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> name.startsWith("member") || name.endsWith(".wal"));
     }
 
     Optional<Path> readableFile(String key) {
@@ -119,12 +181,10 @@ public record SettingsReader(Config given, Config merged) {
             return List.of();
         }
         String allowed = "a file with one or more certificates in PEM";
-        try (InputStream content = Files.newInputStream(file.get())) {
-            List<X509Certificate> found = CertificateFactory.getInstance("X.509").generateCertificates(content).stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
-            return require(key, Optional.of(found).filter(all -> !all.isEmpty()), allowed);
-        } catch (IOException | CertificateException e) {
+        try {
+            return new Pem(file.get(), TextFile.decode(LimitedFile.readBytes(file.get(), Pem.LARGEST_FILE_BYTES)))
+                    .certificates();
+        } catch (IOException | CredentialsException e) {
             throw invalid(key, allowed + " (" + e.getMessage() + ")");
         }
     }

@@ -1,14 +1,11 @@
 package io.etcdaws.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +47,14 @@ final class SettingsSources {
         Optional<Duration> timeout = overrides.timeout();
         timeout.ifPresent(it -> values.add(new GivenValue("once.timeout", it.toString(), "option --timeout")));
         Optional<Path> file = overrides.file();
-        Config given = file.map(this::readFile).orElseGet(ConfigFactory::empty);
+        Config given = ConfigFactory.empty();
+        List<String> warnings = List.of();
+        if (file.isPresent()) {
+            ConfigurationFile source = new ConfigurationFile(file.get());
+            given = source.read();
+            warnings = source.warnings();
+            requireKnown("", given.root());
+        }
         for (GivenValue value : values) {
             String path = ROOT + "." + value.key();
             boolean inFile = given.hasPath(path) && !given.getString(path).isBlank();
@@ -60,22 +64,7 @@ final class SettingsSources {
                         .withFallback(given);
             }
         }
-        return new SettingsReader(given, given.withFallback(defaults));
-    }
-
-    private Config readFile(Path file) {
-        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw new ConfigurationException("--config " + file + ": not a readable file");
-        }
-        try {
-            Config config = ConfigFactory.parseFile(
-                            file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
-                    .resolve();
-            requireKnown("", config.root());
-            return config;
-        } catch (ConfigException e) {
-            throw new ConfigurationException("--config " + file + ": " + e.getMessage());
-        }
+        return new SettingsReader(given, given.withFallback(defaults), warnings);
     }
 
     private void requireKnown(String prefix, ConfigObject section) {

@@ -52,7 +52,8 @@ final class Relaunch {
         String given = commandLine.toString() + environment.values();
         return commandLine.subList(0, jar).stream().allMatch(Relaunch::isPlainProperty)
                 && OPTION_VARIABLES.stream().noneMatch(environment::containsKey)
-                && !given.contains("/fd/");
+                && !given.contains("/fd/")
+                && !Utf8Process.isGarbled(String.join("", arguments));
     }
 
     /** A JMX agent would open its port in both processes. */

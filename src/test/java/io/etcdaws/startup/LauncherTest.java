@@ -1,0 +1,179 @@
+package io.etcdaws.startup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.etcdaws.config.EnvironmentFile;
+import io.etcdaws.config.TypedPath;
+import io.etcdaws.model.Shell;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs scripts/etcd-aws with the real parser of the settings, and with a program that only prints its environment. */
+final class LauncherTest {
+    private static final String SIZE = "gr\u00f6\u00dfe";
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, String> environment = new HashMap<>();
+
+    private record Result(int code, List<String> variables, String errors) {}
+
+    @BeforeEach
+    void createAJavaThatOnlyTheSettingsName() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        script(
+                "jdk/bin/java",
+                "case \"$*\" in *LauncherSettings*) echo parser >&2; exec " + Shell.quote(java)
+                        + " \"$@\";; esac; env -0");
+        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17\"");
+        script("bin/setpriv", "shift 4; exec \"$@\"");
+        script("bin/systemctl", "echo \"$DROP_IN\"");
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, Main.class.getName());
+        manifest.getMainAttributes()
+                .put(
+                        Attributes.Name.CLASS_PATH,
+                        Stream.of(System.getProperty("java.class.path").split(":"))
+                                .map(entry -> new File(entry).toURI().toString())
+                                .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(directory.resolve("etcd-aws.jar")), manifest).close();
+        environment.put("PATH", directory.resolve("bin") + ":/usr/bin:/bin");
+        environment.put("JVM_SETTINGS", directory.resolve("env").toString());
+        environment.put("JVM_ARCHIVE", "/dev/null/archive");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "A=1\nB=x y",
+                "\r\nA=1\r\n# it's\r\nB=x y\r\n",
+                "  A = 1 \n\texport B='x y'\n",
+                "A=0\nB=\"x y\" \n;B=2\nA=1",
+                "A=\nB=''\nC= \nD=*\nE=$(id) `id`\nF=a#b=c\nG=\" x # y \"\nH=" + SIZE
+            })
+    void takesPlainLinesAsTheParserDoesWithoutStartingIt(String text) throws Exception {
+        Result result = launch(text, "--once");
+        assertEquals("", result.errors());
+        assertHasTheVariablesOf(text, result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"A=x \\\ny\nB='one\nC two'\nhttps_proxy=http://a\nD=" + SIZE, "# c\rA=1\rB=2", "A=a\\b\nB=x 'y'"
+            })
+    void leavesAllOtherFilesToTheParser(String text) throws Exception {
+        Result result = launch(text, "--once");
+        assertEquals("parser\n", result.errors());
+        assertHasTheVariablesOf(text, result);
+    }
+
+    @Test
+    void theEnvironmentOverridesTheFile() throws Exception {
+        environment.putAll(Map.of("A", "own", "B", ""));
+        assertTrue(launch("A=own\nA=2\nB=2\nC=2", "--once").variables().containsAll(List.of("A=own", "B=", "C=2")));
+    }
+
+    @Test
+    void inAUnitADropInOverridesTheFileAndAnExportOverridesAnEarlierLine() throws Exception {
+        // As systemd loads the file: it overrides Environment=, and lines with export are dropped.
+        environment.putAll(Map.of(
+                "JVM_UNIT", "etcd-aws.service", "DROP_IN", "\"A=drop in\" C=own", "A", "1", "B", "1", "C", "own"));
+        Result result = launch("A=1\nB=1\nexport B=2\nexport C=2", "--once");
+        assertTrue(result.variables().containsAll(List.of("A=drop in", "B=2", "C=own")), result::toString);
+        assertTrue(result.errors().contains("Environment= in etcd-aws.service overrides A"), result::toString);
+    }
+
+    @Test
+    void aBrokenFileStopsARunButNotTheHelp() throws Exception {
+        Result refused = launch("A='open", "--once");
+        assertEquals(
+                new Result(
+                        2,
+                        List.of(""),
+                        "parser\netcd-aws: " + directory + "/env, line 3 has a quote that is not closed\n"),
+                refused);
+        assertEquals(0, launch("A='open", "defrag --help").code());
+        assertEquals(0, launch("A='open", "--version").code());
+    }
+
+    @Test
+    void withoutALocaleTheLauncherGivesJavaOneWithUtf8() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/lib/locale/C.utf8")) || Files.exists(Path.of("/usr/lib/locale/C.UTF-8")));
+        environment.put("LANG", "C");
+        assertTrue(launch("", "--once").variables().contains("LC_ALL=C.UTF-8"));
+    }
+
+    @Test
+    void withoutALocaleAPlainJavaStillReadsUtf8AndRefusesPathsByName() throws Exception {
+        environment.put("LANG", "C");
+        String java = Shell.quote(System.getProperty("java.home") + "/bin/java") + " -XX:TieredStopAtLevel=1 -jar "
+                + Shell.quote(directory + "/etcd-aws.jar");
+        String errors = shell(java + " --once --config " + SIZE + "; ETCD_AWS_ETCD_DATA_DIR=/" + SIZE + " " + java
+                        + " snapshot list")
+                .errors();
+        assertTrue(errors.contains("'" + SIZE + "': " + TypedPath.NOT_ENCODABLE), errors);
+        assertTrue(
+                errors.contains(
+                        "is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): " + TypedPath.NOT_ENCODABLE),
+                errors);
+    }
+
+    private static void assertHasTheVariablesOf(String text, Result result) {
+        Map<String, String> last = new HashMap<>();
+        EnvironmentFile.parse("env", text.getBytes(StandardCharsets.UTF_8))
+                .assignments()
+                .forEach(it -> last.put(it.name(), it.value()));
+        assertFalse(last.isEmpty());
+        last.forEach(
+                (name, value) -> assertTrue(result.variables().contains(name + "=" + value), name + " in " + result));
+    }
+
+    private Result launch(String settings, String arguments) throws IOException, InterruptedException {
+        String program = "\ufeff export ETCD_AWS_JAVA_HOME = '" + directory + "/jdk'\r\nJVM_JAR=\"" + directory
+                + "/etcd-aws.jar\"\n";
+        Files.writeString(directory.resolve("env"), program + settings);
+        return shell("exec scripts/etcd-aws " + arguments);
+    }
+
+    /** From a file, because this test may itself run without a locale. */
+    private Result shell(String command) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder("/bin/sh", script("command", command).toString());
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process =
+                builder.redirectError(directory.resolve("errors").toFile()).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Result(
+                process.waitFor(), List.of(output.split("\0")), Files.readString(directory.resolve("errors")));
+    }
+
+    private Path script(String name, String text) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        Files.writeString(file, "#!/bin/sh\n" + text + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+}
