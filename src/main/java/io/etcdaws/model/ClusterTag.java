@@ -60,7 +60,7 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
             List<Optional<InstanceId>> ids = Stream.of(text.replace(FENCED, " ").split(" "))
                     .map(InstanceId::fromName)
                     .toList();
-            return ids.stream().allMatch(Optional::isPresent)
+            return !ids.isEmpty() && ids.stream().allMatch(Optional::isPresent)
                     ? Optional.of(new PendingRestore(
                             ids.get(0).orElseThrow(),
                             ids.stream().skip(1).flatMap(Optional::stream).toList(),

@@ -38,6 +38,12 @@ class ClusterTagTest {
         assertEquals(tag, ClusterTag.parse(tag.toString()));
     }
 
+    /** Found by the fuzzer, as a crash. */
+    @Test
+    void aRestoreWithoutAnInstanceIsNotReadable() {
+        assertFalse(ClusterTag.parse("restoring c2 on     replaces c2").isReadable());
+    }
+
     @Test
     void anyWhitespaceSeparatesReplacedClusters() {
         assertEquals(ClusterTag.parse("c3 replaces c2 c1"), ClusterTag.parse("c3 replaces c2\tc1\r\n"));
