@@ -48,8 +48,8 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
     private static final Set<String> MADE_BY_PEKKO =
             Set.of("content-length", "transfer-encoding", "connection", "expect");
 
-    /** The largest real ones have 2 MiB: a part of a snapshot, or a page of instances. */
-    private static final int LARGEST_ANSWER_BYTES = 8 * LimitedFile.MIB;
+    /** The largest real one is a part of a snapshot, with 2 MiB. Twice this limit would not fit into the heap while it is read. */
+    private static final int LARGEST_ANSWER_BYTES = 4 * LimitedFile.MIB;
 
     private final PooledHttp http;
 

@@ -44,8 +44,8 @@ public record Settings(
         Config libraries,
         List<String> warnings) {
 
-    /** The limit for the configuration file, together with all that it includes. */
-    public static final int LARGEST_FILE_BYTES = 256 * LimitedFile.KIB;
+    /** The limit for the configuration file, together with all that it includes. A dense file of 256 KiB would fill the heap. */
+    public static final int LARGEST_FILE_BYTES = 64 * LimitedFile.KIB;
 
     /** etcd's data directory, and who has named it. */
     public record DataDirectoryPart(Path path, EtcdData.Origin origin, Optional<Path> log) {

@@ -110,12 +110,12 @@ class PekkoSdkHttpClientTest extends HttpFixture {
     void refusesAnEndlessAnswerAndNamesTheLimit() {
         String mebibyte = "x".repeat(1 << 20);
         for (String answer : List.of(
-                "Content-Length: 99999999999\r\n\r\n" + mebibyte.repeat(9),
-                "Transfer-Encoding: chunked\r\n\r\n" + ("100000\r\n" + mebibyte + "\r\n").repeat(9),
-                "\r\n" + mebibyte.repeat(9))) {
+                "Content-Length: 99999999999\r\n\r\n" + mebibyte.repeat(5),
+                "Transfer-Encoding: chunked\r\n\r\n" + ("100000\r\n" + mebibyte + "\r\n").repeat(5),
+                "\r\n" + mebibyte.repeat(5))) {
             server.on("POST /", new ScriptedServer.Answer("HTTP/1.1 200 OK\r\n" + answer, ScriptedServer.Then.HANGS));
             assertEquals(
-                    "the answer of " + server.url() + " is larger than the limit of 8 MiB",
+                    "the answer of " + server.url() + " is larger than the limit of 4 MiB",
                     assertUnreachable(server.url()));
         }
     }

@@ -131,8 +131,7 @@ final class TypedSettingsTest {
         assertEquals(Optional.of("included"), load(file).aws().groupName());
         write("c.conf", "#\n".repeat(200_000));
         assertContains(
-                "larger than the limit of 256 KiB when it includes " + directory + "/c.conf",
-                refusal(() -> load(file)));
+                "larger than the limit of 64 KiB when it includes " + directory + "/c.conf", refusal(() -> load(file)));
         write("b.conf", "#\n".repeat(200_000));
         assertContains("when it includes " + directory + "/b.conf", refusal(() -> load(file)));
     }
@@ -148,7 +147,7 @@ final class TypedSettingsTest {
     void refusesAFileBeyondALimitByName() {
         Map.of(
                         "#\n".repeat(200_000),
-                        "larger than the limit of 256 KiB",
+                        "larger than the limit of 64 KiB",
                         "pekko " + "{a ".repeat(5000) + "{}" + "}".repeat(5000),
                         "nested deeper than the limit of 50",
                         "pekko.a = " + "[".repeat(60) + "]".repeat(60),
