@@ -2,6 +2,7 @@ package io.etcdaws.node.setup;
 
 import static io.etcdaws.rules.setup.Layout.DATA;
 
+import io.etcdaws.model.Shell;
 import io.etcdaws.node.Programs;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Disks;
@@ -34,7 +35,7 @@ record DataVolume(Host host) {
         boolean blank = isBlank(device);
         if (!blank && !LABEL.equals(labelOf(device))) {
             throw Host.failure(device + " is not blank, and etcd-aws setup did not format it; nothing was changed."
-                    + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + device);
+                    + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + Shell.quote(device));
         }
         return Optional.of(new Mount(device, blank));
     }
