@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +27,7 @@ final class FuzzTest {
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx256m",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        classPath(),
                         Fuzzer.class.getName(),
                         "all",
                         directory.toString(),
@@ -42,5 +44,12 @@ final class FuzzTest {
         String said = Files.readString(log, StandardCharsets.ISO_8859_1);
         assertEquals(0, jazzer.exitValue(), said);
         assertTrue(said.contains("Done " + RUNS + " runs"), said);
+    }
+
+    /** Jazzer scans every class when it starts, so the libraries that no parser uses are left out. */
+    private static String classPath() {
+        return Stream.of(System.getProperty("java.class.path").split(":"))
+                .filter(entry -> entry.matches(".*(classes/?|(jazzer|junit|opentest4j)[^/]*jar)"))
+                .collect(Collectors.joining(":"));
     }
 }
