@@ -2,6 +2,7 @@
 
 import functools
 import re
+import sys
 import time
 import unittest
 
@@ -11,6 +12,7 @@ from scratch_root import RELEASED, ScratchRoot
 from server import MOTO, aws_cli_settings, listen, serve
 
 CERTIFICATES = "/opt/etcd-aws/etcd-aws-certificates"
+WITH_ETCD = f"{sys.executable} scripts/lab/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
@@ -90,9 +92,8 @@ class FirstFormatTest(NodeTest):
 
     def test_theTimerRenewsTheCertificateAndLeavesEtcdsAuthenticationOff(self) -> None:
         root = self.node("eee2aa00")
-        root.stub("curl", "exit 1")
-        root.run(f"etcd-aws setup --again; rm {PKI}/node.pem; for step in renew restart-etcd offer; do {CERTIFICATES} $step; done")
-        self.assertNotRegex(root.read("/calls"), r"curl |\.jar restart-etcd")
+        root.run(f"etcd-aws setup --again; {WITH_ETCD}; rm {PKI}/node.pem; for step in renew restart-etcd offer; do {CERTIFICATES} $step; done")
+        self.assertNotRegex(root.read("/calls"), r"/v3/|\.jar restart-etcd")
         root.run(f"openssl verify -CAfile /root/authority.pem -verify_hostname etcd.example.internal -verify_ip 10.0.0.1 {PKI}/node.pem")
         self.assertIn("CN = 10.0.0.1", root.run(f"openssl x509 -noout -subject -nameopt oneline -in {PKI}/node.pem"))
         root.run(f"{CERTIFICATES} client kube >/root/kube; openssl verify -purpose sslclient -CAfile {PKI}/ca.pem /root/kube")
@@ -151,12 +152,21 @@ class SecondFormatTest(NodeTest):
     def test_aMemberKeepsItsOptionsSettingsAndCertificates(self) -> None:
         root = self.node("fb450a68")
         stored = root.read("/etc/etcd-aws/setup.options")
-        root.stub("curl", """echo '{"header": "user name is empty", "name": "client"}'""")
-        root.run(f"etcd-aws setup --again; {CERTIFICATES} offer")
+        root.run(f"etcd-aws setup --again; {WITH_ETCD}; {CERTIFICATES} offer")
         self.assert_kept(root, "fb450a68", "member")
         self.assertEqual([stored, AUTHORITY, CLIENT], [root.read(file) for file in ("/etc/etcd-aws/setup.options", "/root/authority.pem", "/root/client.pem")])
         root.write("/root/authority.pem", SINGLE)
         self.assert_refused(root, f"{CERTIFICATES} renew", 1, "an authority of format 1, but this node uses format 2")
+
+    def test_theTimerRenewsAsRootWithoutTheSettingsAndRestartsEtcdAsItsUser(self) -> None:
+        root = self.node("fb450a68")
+        root.write("/etc/etcd-aws/etcd-aws.env", "JVM_OPTIONS=-Xnonsense\n")
+        root.write("/stubs/time", "")  # libfaketime cannot change its user
+        root.stub("setpriv", 'exec /usr/bin/setpriv "$@"')
+        root.run(f"{WITH_ETCD}; rm {PKI}/token; etcd-aws certificates renew; etcd-aws certificates restart-etcd")
+        self.assertEqual("root:etcd 640\n", root.run(f"stat -c '%U:%G %a' {PKI}/token"))
+        (dropped,) = re.findall(r"(?m)^setpriv .*", root.read("/calls"))
+        self.assertRegex(dropped, r"--reuid=etcd .* -Xnonsense .*\.jar restart-etcd$")
 
     def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
         root = self.node("fb450a68", "proxy")
@@ -173,9 +183,8 @@ class SecondFormatTest(NodeTest):
 class LaterFormatTest(NodeTest):
     def test_aMemberRefusesUnknownSectionsAndOptionsBeforeAnythingChanges(self) -> None:
         root = self.node("fb450a68")
-        root.stub("curl", """echo '{"header": "user name is empty", "name": "client"}'""")
         root.write("/root/client.pem", f"{CLIENT}revoked:\n1\n")
-        self.assert_refused(root, f"{CERTIFICATES} offer", 1, "unknown section 'revoked', which a later version")
+        self.assert_refused(root, f"{WITH_ETCD}; {CERTIFICATES} offer", 1, "unknown section 'revoked', which a later version")
         for content, name in ((f"{AUTHORITY}revoked:\n1\n", "revoked"), (f"format: 3\n{SINGLE}", "format")):
             root.write("/root/authority.pem", content)
             for command in ("etcd-aws setup --again --set A=b", "scripts/install --again", f"{CERTIFICATES} renew", f"{CERTIFICATES} rotate"):

@@ -48,6 +48,8 @@ def failed_calls(root: ScratchRoot, calls: list[str]) -> list[str]:
         root.write("/calls", "", 0o666)
         if re.search("/opt/etcd-aws/etcd-aws-(metrics|audit)|--signal|--again", command):
             command = f"$LAB_PYTHON scripts/lab/report_targets.py; export {VARIABLES}; {command}"
+        if command.startswith("/opt/etcd-aws/etcd-aws-certificates"):
+            command = f"$LAB_PYTHON scripts/lab/etcd_stand_in.py; export {VARIABLES}; {command}"
         try:
             said = root.run(variables + command, int(code))
             assert text in said + root.read("/calls"), f"the text is missing in:\n{said}"

@@ -5,7 +5,6 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.rules.certificates.Installed;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -35,8 +34,7 @@ public record TlsSite(Machine machine, Downloads downloads, Timing timing, Strin
 
     /** The launcher runs the command as etcd's user and with the node's settings. */
     Programs.Result launch(String... arguments) throws IOException {
-        List<String> command =
-                Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments)).toList();
-        return machine.programs().run(command, Map.of("ETCD_AWS_JAVA_HOME", System.getProperty("java.home")));
+        return machine.programs()
+                .run(Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments)).toList(), Map.of());
     }
 }
