@@ -46,7 +46,7 @@ public final class Samples {
 
     /** Names the node that most tests run on. */
     public static final String PEERS_FILE =
-            "ETCD_NAME=i-0000000a\nETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380\"\n";
+            "ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_NAME=i-0000000a\nETCD_INITIAL_CLUSTER=\"i-0000000a=http://10.0.0.1:2380\"\n";
 
     private Samples() {}
 

@@ -8,7 +8,9 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.peersfile.PeersFile;
+import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.StartLock;
+import io.etcdaws.peersfile.StoredPeersFile;
 import io.etcdaws.reconcile.LocalFiles;
 import io.etcdaws.rules.doctor.Conditions;
 import java.io.IOException;
@@ -30,6 +32,7 @@ final class MachineFiles implements LocalFiles {
 
     private final boolean onEc2;
     private final PeersFile peersFile;
+    private final PeersFileSettings peersFileSettings;
     private final EtcdData data;
     private final StartLock lock;
     private final CredentialFiles credentials;
@@ -41,6 +44,7 @@ final class MachineFiles implements LocalFiles {
         // With another metadata service, as in the sandbox, the hardware does not count.
         this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
         this.peersFile = peersFile;
+        this.peersFileSettings = settings.peersFile();
         this.data = settings.dataDirectory().data();
         this.lock = new StartLock(settings.peersFile().path());
         this.credentials = new CredentialFiles(settings.etcd());
@@ -71,9 +75,12 @@ final class MachineFiles implements LocalFiles {
             inspection.warning().ifPresent(log::warn);
             warned = inspection.warning();
         }
+        Optional<String> content = peersFile.content();
         return new Contents(
                 inspection.directory(),
-                peersFile.content(),
+                content,
+                content.filter(text -> StoredPeersFile.fits(text, peersFileSettings))
+                        .isPresent(),
                 machine(),
                 lock.startedShortlyBefore(Instant.now()),
                 expiring);

@@ -33,6 +33,14 @@ public record InitialCluster(State state, String name, List<Entry> entries, Stri
                 .toList();
     }
 
+    /** The peer URLs of this node's member. */
+    public List<PeerUrl> ownPeerUrls() {
+        return entries.stream()
+                .filter(entry -> entry.name().equals(name))
+                .map(entry -> PeerUrl.parse(entry.peerUrl()))
+                .toList();
+    }
+
     public InitialCluster withoutToken() {
         return new InitialCluster(state, name, entries, "", proxy);
     }

@@ -4,8 +4,8 @@ package io.etcdaws.model;
 public enum PeersFileState {
     /** There is none, or it belongs to another node. */
     MISSING,
-    /** It belongs to this node at an old address. */
+    /** It belongs to this node, but was written for an old address or with other settings. */
     OUTDATED,
-    /** It belongs to this node at its present address. */
+    /** It belongs to this node at its present address, and fits the settings. */
     CURRENT
 }

@@ -88,9 +88,7 @@ public final class PeersFileContent {
     }
 
     private Stream<PeerUrl> ownPeerUrls() {
-        return cluster.entries().stream()
-                .filter(entry -> entry.name().equals(cluster.name()))
-                .map(entry -> PeerUrl.parse(entry.peerUrl()));
+        return cluster.ownPeerUrls().stream();
     }
 
     private Stream<String> bindablePeerUrl(PeerUrl url) {

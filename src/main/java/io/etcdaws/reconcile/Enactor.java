@@ -126,6 +126,9 @@ final class Enactor implements Visitor<Behavior<Command>> {
 
     @Override
     public Behavior<Command> on(WritePeersFile write) {
+        if (write.reason().rule() == Rule.START_WITH_OWN_DATA) {
+            warnOfOtherPeerUrl(write.content());
+        }
         return isTooLateToForm() ? observeAgain() : write(write.content());
     }
 
@@ -136,7 +139,16 @@ final class Enactor implements Visitor<Behavior<Command>> {
 
     @Override
     public Behavior<Command> on(KeepPeersFile keep) {
-        return onFileInPlace("the peers file does not need to change");
+        Optional<InitialCluster> stored = run.situation().files.flatMap(LocalFiles.Contents::storedCluster);
+        boolean differs = stored.isPresent() && warnOfOtherPeerUrl(stored.get());
+        return onFileInPlace(differs ? "the peers file keeps its peer URL" : "the peers file does not need to change");
+    }
+
+    /** Returns whether the file has another peer URL than the settings give. Periodic mode only warns at its start. */
+    private boolean warnOfOtherPeerUrl(InitialCluster file) {
+        Optional<String> warning = OwnData.describeOtherPeerUrl(file, run.policy());
+        warning.filter(text -> !run.situation().settled).ifPresent(log::warn);
+        return warning.isPresent();
     }
 
     private boolean isTooLateToForm() {

@@ -2,9 +2,11 @@ package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.peersfile.StoredPeersFile;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -15,6 +17,7 @@ public interface LocalFiles {
      * The state of the local files.
      *
      * @param peersFile the content of the peers file, if there is one
+     * @param fitsSettings whether the present settings would give the same content, see {@link StoredPeersFile#fits}
      * @param machine the instance id that the hardware reports, if it does
      * @param etcdEndedEarly whether etcd exited soon after its last start
      * @param expiring says if a certificate expires soon
@@ -22,22 +25,35 @@ public interface LocalFiles {
     record Contents(
             DataDirectory dataDirectory,
             Optional<String> peersFile,
+            boolean fitsSettings,
             Optional<InstanceId> machine,
             boolean etcdEndedEarly,
             Optional<Condition> expiring) {
         /** Whether the peers file belongs to this node. A copied disk has another node's file. */
         PeersFileState peersFileOf(Node node) {
-            PeersFileState state = peersFileOf(node.id());
+            if (!names(node.id())) {
+                return PeersFileState.MISSING;
+            }
             boolean moved = !contains("//" + Pattern.quote(node.address().inUrl()) + ":");
-            return state == PeersFileState.CURRENT && moved ? PeersFileState.OUTDATED : state;
+            return !moved && fitsSettings ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
         }
 
-        /** The same without an address. */
+        /** The same without an address. A file that cannot be read back then stays, because no other can be made. */
         PeersFileState peersFileOf(InstanceId instance) {
+            if (!names(instance)) {
+                return PeersFileState.MISSING;
+            }
+            return fitsSettings || storedCluster().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
+        }
+
+        /** The cluster that the peers file describes. */
+        Optional<InitialCluster> storedCluster() {
+            return peersFile.flatMap(StoredPeersFile::parse);
+        }
+
+        private boolean names(InstanceId instance) {
             // The option is name=, NAME=" or "name": ", depending on the format.
-            return contains("name\\W{1,4}" + instance.value() + "\\b")
-                    ? PeersFileState.CURRENT
-                    : PeersFileState.MISSING;
+            return contains("name\\W{1,4}" + instance.value() + "\\b");
         }
 
         private boolean contains(String pattern) {

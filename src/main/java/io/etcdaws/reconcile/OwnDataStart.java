@@ -74,7 +74,8 @@ record OwnDataStart(Run run) {
         Optional<Decision> decided = situation.instance.flatMap(instance -> {
             PeersFileState peersFile = self.map(files::peersFileOf).orElseGet(() -> files.peersFileOf(instance));
             Optional<ClusterTag> tag = situation.group.flatMap(Group::clusterTag);
-            var known = new OwnData.Known(instance, self, files.dataDirectory(), peersFile, tag, etcdEndedEarly);
+            var known = new OwnData.Known(
+                    instance, self, files.dataDirectory(), peersFile, files.storedCluster(), tag, etcdEndedEarly);
             return OwnData.decideWithoutPeers(known, run.policy());
         });
         decided.ifPresent(decision -> run.narrator().logDecision(decision, run.now(), Optional.empty()));

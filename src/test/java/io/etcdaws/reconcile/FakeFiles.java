@@ -1,8 +1,11 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.peersfile.StoredPeersFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Optional;
 final class FakeFiles implements LocalFiles {
     DataDirectory data = DataDirectory.UNKNOWN;
     Optional<String> peersFile = Optional.empty();
+    PeersFileSettings settings = Defaults.PEERS_FILE.build();
     Optional<InstanceId> machine = Optional.empty();
     boolean etcdEndedEarly;
     Optional<Condition> expiring = Optional.empty();
@@ -33,7 +37,9 @@ final class FakeFiles implements LocalFiles {
         if (unforeseen) {
             throw new IllegalStateException("unforeseen");
         }
-        return new Contents(data, peersFile, machine, etcdEndedEarly, expiring);
+        boolean fits =
+                peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
+        return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring);
     }
 
     @Override

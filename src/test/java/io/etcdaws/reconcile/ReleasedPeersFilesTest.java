@@ -14,6 +14,7 @@ import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFileContent;
 import io.etcdaws.peersfile.PeersFileFormat;
 import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.peersfile.StoredPeersFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,8 @@ class ReleasedPeersFilesTest {
         InitialCluster cluster = new InitialCluster(InitialCluster.State.NEW, "i-00000001", entries, token, false);
         assertEquals(Optional.of(PeersFileContent.of(cluster, settings)), text);
 
-        var files = new LocalFiles.Contents(DataDirectory.EMPTY, text, Optional.empty(), false, Optional.empty());
+        boolean fits = StoredPeersFile.fits(text.orElseThrow(), settings);
+        var files = new LocalFiles.Contents(DataDirectory.EMPTY, text, fits, Optional.empty(), false, Optional.empty());
         assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
         assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
         assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));

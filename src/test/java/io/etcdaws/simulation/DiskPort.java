@@ -54,7 +54,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         SimulatedInstance machine = program.machine;
         boolean early = world.time.now() - machine.allowedAt < EARLY;
         Optional<InstanceId> hardware = world.plan.seed() % 2 == 0 ? Optional.of(machine.id) : Optional.empty();
-        return new Contents(data(machine), content(), hardware, early, Optional.empty());
+        boolean fits = content().filter(program::fitsSettings).isPresent();
+        return new Contents(data(machine), content(), fits, hardware, early, Optional.empty());
     }
 
     private DataDirectory data(SimulatedInstance machine) {

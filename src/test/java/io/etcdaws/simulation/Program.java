@@ -14,6 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
+import io.etcdaws.peersfile.StoredPeersFile;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
@@ -30,6 +31,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -74,6 +77,7 @@ final class Program {
     private final MonotonicClock clock;
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
     private final ActorRef<?> actor;
+    private final Map<String, Boolean> fittingFiles = new HashMap<>();
     private boolean alive = true;
     private int callsUntilCrash = -1;
     private int callsUntilPause = -1;
@@ -163,6 +167,11 @@ final class Program {
                 .with("pollDelayMax", Duration.ofSeconds(4))
                 .with("refusals", 5)
                 .build();
+    }
+
+    /** Remembers the answer, because every round reads the file twice. */
+    boolean fitsSettings(String peersFile) {
+        return fittingFiles.computeIfAbsent(peersFile, text -> StoredPeersFile.fits(text, FILE_SETTINGS));
     }
 
     /** The wall clock, which may jump at any time. */

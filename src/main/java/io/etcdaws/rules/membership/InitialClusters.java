@@ -57,6 +57,11 @@ final class InitialClusters {
         return existing(self, List.of(entry(self.id(), policy.peerUrl(self.address()))));
     }
 
+    /** The same with the members of an earlier file, which may have said {@code new}. */
+    static InitialCluster toRestart(InitialCluster stored) {
+        return new InitialCluster(State.EXISTING, stored.name(), stored.entries(), "", false);
+    }
+
     private static InitialCluster existing(Node self, List<Entry> entries) {
         return new InitialCluster(State.EXISTING, self.id().value(), entries, "", false);
     }

@@ -6,12 +6,14 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
+import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.InstanceState;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
@@ -19,6 +21,7 @@ import io.etcdaws.rules.membership.Decision.KeepPeersFile;
 import io.etcdaws.rules.membership.Decision.Refuse;
 import io.etcdaws.rules.membership.Decision.StopEtcd;
 import io.etcdaws.rules.membership.Decision.WritePeersFile;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -38,6 +41,7 @@ public final class OwnData {
      * What a node knows without asking a peer.
      *
      * @param node this node; empty if the instance metadata cannot be read
+     * @param stored the cluster that the peers file describes
      * @param tag the group's tag; empty if there is none or AWS did not answer
      * @param endedEarly whether etcd exited soon after its last start, so that peers should be asked for the reason
      */
@@ -46,6 +50,7 @@ public final class OwnData {
             Optional<Node> node,
             DataDirectory data,
             PeersFileState peersFile,
+            Optional<InitialCluster> stored,
             Optional<ClusterTag> tag,
             boolean endedEarly) {}
 
@@ -78,7 +83,40 @@ public final class OwnData {
                 "this node has its own data, so etcd starts with it at once" + flag, Describe.ownData(known.data()));
         return known.peersFile() == PeersFileState.CURRENT
                 ? Optional.of(new KeepPeersFile(reason))
-                : known.node().map(node -> new WritePeersFile(InitialClusters.toRestart(node, policy), reason));
+                : toRestart(known, policy).map(content -> new WritePeersFile(content, reason));
+    }
+
+    /**
+     * If only the settings have changed, the file keeps its members. That needs no metadata, and keeps the peer URL at which the other
+     * members reach this one.
+     */
+    private static Optional<InitialCluster> toRestart(Known known, Policy policy) {
+        return known.stored()
+                .filter(stored -> stored.name().equals(known.self().value()))
+                .filter(stored -> known.node().stream().allMatch(node -> isAt(node.address(), stored)))
+                .map(InitialClusters::toRestart)
+                .or(() -> known.node().map(node -> InitialClusters.toRestart(node, policy)));
+    }
+
+    private static boolean isAt(Address address, InitialCluster file) {
+        return file.ownPeerUrls().stream().map(PeerUrl::host).anyMatch(address::equals);
+    }
+
+    /**
+     * A warning if the peers file of a member with data has another peer port or scheme than the settings. The settings alone must not move a
+     * member: the others would still call its old URL, and could lose their quorum.
+     */
+    public static Optional<String> describeOtherPeerUrl(InitialCluster file, Policy policy) {
+        List<PeerUrl> own = file.ownPeerUrls();
+        if (own.isEmpty() || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
+            return Optional.empty();
+        }
+        PeerUrl configured = policy.peerUrl(own.get(0).host());
+        return Optional.of(
+                "etcd.peer-scheme and etcd.peer-port give the peer URL " + configured + ", but the peers file keeps "
+                        + own.get(0)
+                        + ", because the other members may only know that one. To change it, run etcdctl member update"
+                        + " MEMBER_ID --peer-urls=" + configured + ", delete the peers file, and restart etcd");
     }
 
     private static boolean isGivenUp(DataDirectory data, Policy policy) {

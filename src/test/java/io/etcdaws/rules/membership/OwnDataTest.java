@@ -46,7 +46,8 @@ class OwnDataTest {
         InstanceId self = scene.observation().self().id();
         DataDirectory data = Lines.data("member 1 of c1 written-on a");
         Function<Optional<ClusterTag>, Decision> withTag = tag -> OwnData.decideWithoutPeers(
-                        new OwnData.Known(self, Optional.empty(), data, PeersFileState.CURRENT, tag, false),
+                        new OwnData.Known(
+                                self, Optional.empty(), data, PeersFileState.CURRENT, Optional.empty(), tag, false),
                         scene.policy())
                 .orElseThrow();
 

@@ -109,6 +109,7 @@ class SmallWorldsTest {
                     Optional.of(seen.self()),
                     seen.dataDirectory(),
                     seen.peersFile(),
+                    Optional.empty(),
                     seen.group().clusterTag(),
                     false);
             OwnData.decideWithoutPeers(known, world.policy)

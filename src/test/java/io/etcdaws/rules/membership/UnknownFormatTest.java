@@ -110,6 +110,7 @@ class UnknownFormatTest {
                 Optional.empty(),
                 Lines.data(data),
                 PeersFileState.CURRENT,
+                Optional.empty(),
                 Optional.of(ClusterTag.parse(tag)),
                 false);
         return OwnData.decideWithoutPeers(known, scene.policy());
