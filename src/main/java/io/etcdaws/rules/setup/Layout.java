@@ -12,6 +12,7 @@ public final class Layout {
     public static final String DATA = "/var/lib/etcd";
     public static final String PEERS_FILE = "/etc/sysconfig/etcd-peers";
     public static final String UNITS = "/etc/systemd/system";
+    public static final String SNAPSHOTS_DROP_IN = UNITS + "/etcd-aws.service.d/snapshots.conf";
     public static final String BINARIES = "/usr/local/bin";
     public static final String ETCD = BINARIES + "/etcd";
 

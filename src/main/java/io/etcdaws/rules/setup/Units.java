@@ -47,7 +47,9 @@ public record Units(List<String> copied, List<String> enabled, List<String> disa
     /** Whether periodic mode must restart after these files have changed. That does not touch etcd. */
     public boolean restartsPeriodicMode(Collection<String> changed) {
         return enabled.contains(PERIODIC)
-                && (changed.contains(Layout.SETTINGS) || changed.contains(Layout.UNITS + "/" + PERIODIC));
+                && (changed.contains(Layout.SETTINGS)
+                        || changed.contains(Layout.SNAPSHOTS_DROP_IN)
+                        || changed.contains(Layout.UNITS + "/" + PERIODIC));
     }
 
     /** What the operator must know if etcd keeps running after these files have changed. */

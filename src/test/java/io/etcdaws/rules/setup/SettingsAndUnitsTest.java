@@ -32,6 +32,21 @@ class SettingsAndUnitsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            file:///mnt/backups     | ReadWritePaths="-/mnt/backups"
+            file:///mnt/a%20b%25%22 | ReadWritePaths="-/mnt/a b%%\\""
+            file:///mnt/a%0AUser=0  | ''
+            s3://bucket/etcd        | ''
+            """)
+    void letsTheServiceWriteToADirectoryForSnapshots(String location, String line) {
+        SetupOptions options = new SetupOptions(List.of("--set", "ETCD_AWS_SNAPSHOT_LOCATION=" + location), "/");
+
+        String dropIn = SettingsFiles.of(options, Tls.OFF).getOrDefault(Layout.SNAPSHOTS_DROP_IN, "");
+
+        assertEquals(line, dropIn.replaceFirst("(?s).*\\[Service]", "").strip());
+    }
+
     private static String readBack(String value) {
         SetupOptions options = new SetupOptions(List.of("--set", "LAST=" + value), "/");
         String text = Objects.requireNonNull(SettingsFiles.of(options, Tls.OFF).get(Layout.SETTINGS));
