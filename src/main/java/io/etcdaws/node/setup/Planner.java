@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.cli.Misuse;
+import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
@@ -91,6 +92,13 @@ public record Planner(Host host, SetupOptions options) {
         List<File> files = new ArrayList<>();
         for (Map.Entry<String, String> settings : SettingsFiles.of(options, tls).entrySet()) {
             files.add(file(settings.getKey(), settings.getValue(), Access.PUBLIC));
+        }
+        Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
+                .flatMap(SnapshotLocations::parse)
+                .filter(location -> location.getScheme().equals("file"))
+                .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
+        if (dropIn.isPresent()) {
+            files.add(file(Layout.SNAPSHOTS_DROP_IN, dropIn.get(), Access.PUBLIC));
         }
         for (String unit : units.copied()) {
             String content = Files.readString(host.path(PACKAGED_UNITS + "/" + unit));

@@ -2,8 +2,6 @@ package io.etcdaws.rules.setup;
 
 import static io.etcdaws.rules.setup.Layout.PKI;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,26 +27,18 @@ public final class SettingsFiles {
                 .set("ETCD_AWS_AUDIT_LOG", options.auditLog().orElse(""));
         options.setting(AUDIT_LOG_COPY).ifPresent(group -> audit.set(AUDIT_LOG_COPY, group));
         files.put(Layout.CONFIGURATION + "/audit.env", audit.text());
-        options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
-                .flatMap(SettingsFiles::directoryOf)
-                .ifPresent(directory -> files.put(Layout.SNAPSHOTS_DROP_IN, allowingToWrite(directory)));
         return files;
     }
 
-    private static Optional<String> directoryOf(String location) {
-        try {
-            URI url = new URI(location.strip());
-            return Optional.ofNullable(url.getPath())
-                    .filter(path -> "file".equals(url.getScheme()) && path.matches("/\\P{Cntrl}*"));
-        } catch (URISyntaxException e) {
-            return Optional.empty(); // The service reports it.
-        }
-    }
-
-    /** The unit makes all other directories read-only. With the minus, a missing directory does not keep the service from starting. */
-    private static String allowingToWrite(String directory) {
+    /**
+     * The drop-in that lets the service write snapshots to a directory; its unit makes all others read-only. With the minus, a missing
+     * directory does not keep it from starting. Empty if no line can hold the name.
+     */
+    public static Optional<String> allowingToWrite(String directory) {
         String escaped = directory.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
-        return "# Written by etcd-aws setup, which replaces it.\n[Service]\nReadWritePaths=\"-" + escaped + "\"\n";
+        return Optional.of("# Written by etcd-aws setup, which replaces it.\n[Service]\nReadWritePaths=\"-" + escaped
+                        + "\"\n")
+                .filter(text -> directory.matches("/\\P{Cntrl}*"));
     }
 
     private static String ofEtcdAws(SetupOptions options, Tls tls) {

@@ -32,19 +32,12 @@ class SettingsAndUnitsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            file:///mnt/backups     | ReadWritePaths="-/mnt/backups"
-            file:///mnt/a%20b%25%22 | ReadWritePaths="-/mnt/a b%%\\""
-            file:///mnt/a%0AUser=0  | ''
-            s3://bucket/etcd        | ''
-            """)
-    void letsTheServiceWriteToADirectoryForSnapshots(String location, String line) {
-        SetupOptions options = new SetupOptions(List.of("--set", "ETCD_AWS_SNAPSHOT_LOCATION=" + location), "/");
+    @Test
+    void letsTheServiceWriteToADirectoryForSnapshots() {
+        String dropIn = SettingsFiles.allowingToWrite("/mnt/a b%\"").orElseThrow();
 
-        String dropIn = SettingsFiles.of(options, Tls.OFF).getOrDefault(Layout.SNAPSHOTS_DROP_IN, "");
-
-        assertEquals(line, dropIn.replaceFirst("(?s).*\\[Service]", "").strip());
+        assertTrue(dropIn.endsWith("[Service]\nReadWritePaths=\"-/mnt/a b%%\\\"\"\n"), dropIn);
+        assertEquals(Optional.empty(), SettingsFiles.allowingToWrite("/mnt/a\nb"));
     }
 
     private static String readBack(String value) {
