@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.rules.membership.Scene;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three voters. The first node decides. */
 class RollingRestartTest {
@@ -47,6 +49,34 @@ class RollingRestartTest {
         assertTrue(RollingRestart.isOver(withoutThird.observation()));
         assertFalse(
                 RollingRestart.isOver(healthy().peers("a not-serving, b leader").observation()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            UNLOCKED               | a leader                 | Lock
+            UNLOCKED               | c silent                 | Pause UNLOCKED
+            LOCKED                 | a leader                 | Take LEADERSHIP_TRANSFERRED
+            LOCKED                 | a serving, b leader      | Take RESTARTED
+            LOCKED                 | c silent                 | Pause UNLOCKED
+            LEADERSHIP_TRANSFERRED | a serving, b leader      | Take RESTARTED
+            LEADERSHIP_TRANSFERRED | a leader                 | Pause UNLOCKED
+            RESTARTED              | a not-serving, b leader  | Pause RESTARTED
+            RESTARTED              | a serving, b leader      | Done
+            """)
+    void etcdIsOnlyEndedUnderTheLockWhichStaysUntilItIsBack(RestartStep.Phase phase, String peers, String expected) {
+        RestartStep step = RollingRestart.next(phase, healthy().peers(peers).observation());
+
+        String then = step instanceof RestartStep.Take take
+                ? " " + take.then()
+                : step instanceof RestartStep.Pause pause ? " " + pause.then() : "";
+        assertEquals(expected, step.getClass().getSimpleName() + then);
+    }
+
+    @Test
+    void withoutAwsOnlyARestartThatHasHappenedGoesOn() {
+        assertTrue(
+                RollingRestart.withoutObservation(RestartStep.Phase.RESTARTED).isPresent());
+        assertTrue(RollingRestart.withoutObservation(RestartStep.Phase.LOCKED).isEmpty());
     }
 
     @Test
