@@ -380,7 +380,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
 def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
     size = JAR.stat().st_size / 1e6
     entries = run("unzip", "-Z1", JAR).count("\n")
-    return [Row("fat jar", 20, size, "MB", f"{entries} entries")]
+    return [Row("fat jar", 30, size, "MB", f"{entries} entries")]
 
 
 def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -626,6 +626,11 @@ def surroundings() -> dict[str, str]:
 
 
 def main() -> None:
+    # These import this module.
+    from benchmark_release import release
+    from benchmark_restore import restore
+
+    ROWS.update(release=release, restore=restore)
     parser = argparse.ArgumentParser()
     parser.add_argument("--repetitions", type=int, default=10)
     parser.add_argument("--rounds", type=int, default=2000)
