@@ -99,8 +99,11 @@ public final class ClusterAccess implements AutoCloseable {
 
     /** The group's snapshots at a location. */
     public Snapshots snapshots(URI location, Observation seen) {
-        SnapshotStore store = stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, seen, system));
-        return Snapshots.of(store, seen.group().name());
+        return Snapshots.of(store(location, seen), seen.group().name());
+    }
+
+    public SnapshotStore store(URI location, Observation seen) {
+        return stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, seen, system));
     }
 
     public HttpEtcdClient client() throws CredentialsException {

@@ -2,7 +2,6 @@ package io.etcdaws.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.management.Json;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
@@ -39,10 +38,8 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
         return new Report(text, json, code, Optional.of(why));
     }
 
-    /** A file in a bucket fails because of AWS. */
     public Report failing(IOException failure) {
-        ExitCode code = failure.getCause() instanceof AwsFailure ? ExitCode.AWS : ExitCode.PEERS_FILE;
-        return failing(code, String.valueOf(failure.getMessage()));
+        return failing(ExitCode.of(failure), String.valueOf(failure.getMessage()));
     }
 
     Report ofDryRun() {

@@ -58,7 +58,7 @@ public final class Session implements AutoCloseable {
             Overrides overrides =
                     Overrides.observing(invocation.value(Options.CONFIG), invocation.value(Options.TIMEOUT));
             settings = Settings.load(overrides, environment);
-            Logging.apply(Logging.quiet(settings.log()));
+            Logging.applyForCommand(settings.log());
         }
         return settings;
     }

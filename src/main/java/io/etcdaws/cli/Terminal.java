@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** The standard streams of a command. With JSON output, only the result goes to standard output. */
@@ -19,6 +20,15 @@ public record Terminal(InputStream input, PrintStream results, PrintStream error
 
     private static PrintStream inUtf8(FileDescriptor stream) {
         return new PrintStream(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
+    }
+
+    /** Whether a person watches. From Java 22 to 24, Java claims a console also for pipes, so the file itself is examined. */
+    public boolean isInteractive() {
+        try {
+            return Path.of("/proc/self/fd/2").toRealPath().toString().matches("/dev/(pts/|tty).*");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Where progress and questions go. */

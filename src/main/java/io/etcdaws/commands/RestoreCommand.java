@@ -10,7 +10,9 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.Settings;
+import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.config.TypedTime;
+import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
@@ -18,8 +20,13 @@ import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Restore;
 import io.etcdaws.restore.RestorePlan;
+import io.etcdaws.rules.backup.DataChoice;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
+import sun.misc.Signal;
+import sun.misc.SignalHandler;
 
 /** Restores a snapshot on this node. {@link Restore} has the steps. */
 final class RestoreCommand implements Change<RestorePlan> {
@@ -32,6 +39,10 @@ final class RestoreCommand implements Change<RestorePlan> {
     private static final Option<Boolean> REPLACE =
             Option.flag("--replace", "Replace a cluster that serves. Everything written after the snapshot is lost.");
 
+    private static final Option<Boolean> ACCEPT_LOSS = Option.flag(
+            DataChoice.ACCEPT_LOSS,
+            "With latest: go on although newer data exists, or may exist, that this node cannot get.");
+
     private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
 
     @Override
@@ -41,12 +52,14 @@ final class RestoreCommand implements Change<RestorePlan> {
                         "Restore a snapshot on this node as a new cluster. The other nodes then join by"
                                 + " themselves. Data that is replaced is set aside, never deleted.")
                 .withArgument(
-                        "latest|ID|FILE|-",
-                        "The latest snapshot, or this node's own data if that is newer; a snapshot's id,"
-                                + " as listed; a file; or - for standard input.")
+                        "latest|ID|FILE|URL|-",
+                        "latest: the newest data in the store or on any node. Otherwise a snapshot's id, as listed; an instance's id, for"
+                                + " the data of its etcd; a file, also compressed; an s3:// or file:// URL of a file or of another"
+                                + " group's snapshots; or - for standard input.")
                 .withOptions(
                         AT,
                         REPLACE,
+                        ACCEPT_LOSS,
                         YES,
                         Options.CONFIG,
                         Options.TIMEOUT.describedAs("How long to wait for the other nodes, and for etcd, such as 10m."))
@@ -54,14 +67,16 @@ final class RestoreCommand implements Change<RestorePlan> {
                 .withExample(
                         "snapshot restore latest --dry-run",
                         "Show which data would be restored, and what would be lost.")
-                .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.");
+                .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.")
+                .withExample(
+                        "snapshot restore s3://my-bucket/etcd/production --replace", "Copy the data of another group.");
     }
 
     @Override
-    public RestorePlan plan(Session session) throws CommandFailed, IOException, Misuse {
+    public RestorePlan plan(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
         session.invocation().value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
         Restore restore = restore(session);
-        session.atEnd(restore::deleteFetched);
+        session.atEnd(restore);
         return restore.plan();
     }
 
@@ -71,43 +86,55 @@ final class RestoreCommand implements Change<RestorePlan> {
     }
 
     @Override
-    public Report apply(RestorePlan plan, Session session) throws CommandFailed, IOException, Misuse {
+    public Report apply(RestorePlan plan, Session session)
+            throws CommandFailed, IOException, CredentialsException, Misuse {
+        // The group will depend on this process, so it must outlive its terminal.
+        Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
         ClusterId restored = restore(session).apply(plan);
         return Report.of("", Map.of("plan", plan.lines(), "cluster", restored.toString()));
     }
 
-    private static Restore restore(Session session) throws CommandFailed, Misuse {
+    private static Restore restore(Session session) throws CommandFailed, CredentialsException, Misuse {
         Invocation invocation = session.invocation();
         String source = invocation
                 .argument()
                 .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
-        if (invocation.has(AT) && !source.equals("latest")) {
+        Optional<URI> location = SnapshotLocations.parse(source);
+        if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
+            throw new Misuse("cannot restore from '" + source
+                    + "', which is neither s3://bucket/path nor file:///path. Download the file first");
+        }
+        if (invocation.has(AT) && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
             throw new Misuse("--at only works with latest, because '" + source + "' already names the data");
         }
         Settings settings = session.settings();
         Restore.Request request = new Restore.Request(
                 source,
+                location,
                 invocation.value(AT).map(TypedTime::instant),
                 invocation.has(REPLACE),
+                invocation.has(ACCEPT_LOSS),
                 settings.reconcile().timeout());
         Restore.Target target = target(settings);
-        return new Restore(new RestoreSite(session, invocation.has(YES)), EtcdTool.find(), target, request);
+        return new Restore(
+                new RestoreSite(session, session.cluster().client(), invocation.has(YES)),
+                EtcdTool.find(),
+                target,
+                request);
     }
 
     private static Restore.Target target(Settings settings) throws CommandFailed {
         if (settings.policy().role() == Policy.Role.PROXY) {
             throw new ConfigurationException("this machine is a proxy; restore a snapshot on a member");
         }
-        if (settings.dataDirectory().log().isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.CONFIGURATION,
-                    "etcd.wal-dir is set: a restore works only if etcd keeps its write-ahead log in its data directory");
-        }
         if (!settings.dataDirectory().configured()) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
         }
         return new Restore.Target(
-                settings.dataDirectory().path(), settings.peersFile().path(), settings.policy());
+                settings.dataDirectory().path(),
+                settings.dataDirectory().log(),
+                settings.peersFile().path(),
+                settings.policy());
     }
 }

@@ -1,30 +1,43 @@
 package io.etcdaws.commands;
 
 import io.etcdaws.cli.Session;
-import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.Progress;
+import io.etcdaws.restore.ScratchEtcd;
 import io.etcdaws.restore.Site;
-import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives a restore the operator's terminal, AWS, the peers and the store of snapshots. */
-record RestoreSite(Session session, boolean confirmed) implements Site {
+record RestoreSite(Session session, HttpEtcdClient client, boolean confirmed) implements Site {
     private static final Logger log = LoggerFactory.getLogger(RestoreSite.class);
 
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -51,23 +64,22 @@ record RestoreSite(Session session, boolean confirmed) implements Site {
                 .callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
     }
 
+    /** All at the same time, because most may be gone. */
     @Override
-    public PeerState probe(Address address) {
-        try {
-            return EtcdException.await(
-                    session.cluster().client().probe(session.cluster().endpoint(address), PROBE));
-        } catch (CredentialsException e) {
-            log.debug("cannot ask {}", address, e);
-            return new PeerState.Silent(String.valueOf(e.getMessage()));
-        }
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
+        addresses.forEach(
+                address -> asked.put(address, client.probe(session.cluster().endpoint(address), PROBE)));
+        return addresses.stream()
+                .collect(Collectors.toMap(
+                        Function.identity(), it -> EtcdException.await(Objects.requireNonNull(asked.get(it)))));
     }
 
     @Override
     public OptionalLong revision(Address address) {
         try {
-            return EtcdException.await(
-                    session.cluster().client().revision(session.cluster().endpoint(address)));
-        } catch (CredentialsException | EtcdException e) {
+            return EtcdException.await(client.revision(session.cluster().endpoint(address)));
+        } catch (EtcdException e) {
             log.debug("{} does not report its revision", address, e);
             return OptionalLong.empty();
         }
@@ -82,27 +94,95 @@ record RestoreSite(Session session, boolean confirmed) implements Site {
     }
 
     @Override
-    public void saveSnapshot(Address address, Observation seen, Optional<Path> otherwise)
-            throws CommandFailed, IOException {
-        Optional<Snapshots> snapshots = snapshots(seen);
-        if (snapshots.isEmpty() && otherwise.isEmpty()) {
-            return;
-        }
+    public InputStream snapshotOf(Address member) throws IOException {
         try {
-            if (snapshots.isPresent()) {
-                Instant now = snapshots.get().now();
-                Optional<Snapshot> saved =
-                        snapshots.get().saveFrom(() -> session.cluster().snapshot(address), now, now);
-                saved.ifPresent(it -> say("Saved a snapshot of the cluster: " + it.id()));
-            } else {
-                try (MemberSnapshot member = session.cluster().snapshot(address)) {
-                    Snapshots.saveFile(member, otherwise.get());
+            return stream(member).data();
+        } catch (EtcdException e) {
+            throw new IOException("cannot get a snapshot from the etcd at " + member + ": " + e.getMessage(), e);
+        }
+    }
+
+    private MemberSnapshot stream(Address member) {
+        return EtcdException.await(client.snapshot(session.cluster().endpoint(member)));
+    }
+
+    @Override
+    public SnapshotStore store(URI location, Observation seen) {
+        return session.cluster().store(location, seen);
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return session.terminal().input();
+    }
+
+    @Override
+    public void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped {
+        new ScratchEtcd(client).serve(dataDirectory);
+    }
+
+    @Override
+    public void saveReplaced(Address member, Observation seen, Path file) throws CommandFailed, IOException {
+        try {
+            Optional<String> stored = storeReplaced(member, seen);
+            if (stored.isEmpty()) {
+                try (MemberSnapshot snapshot = stream(member)) {
+                    Snapshots.saveFile(snapshot, file);
                 }
-                say("Saved a snapshot of the cluster: " + otherwise.get());
             }
-        } catch (CredentialsException | EtcdException e) {
+            say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
+        } catch (EtcdException e) {
             throw new CommandFailed(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
         }
+    }
+
+    private Optional<String> storeReplaced(Address member, Observation seen) {
+        Optional<Snapshots> snapshots = snapshots(seen);
+        try {
+            return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
+        } catch (IOException e) {
+            say("The store does not take a snapshot of the cluster: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void saveFirst(Observation seen) throws CommandFailed, IOException {
+        Optional<Snapshots> snapshots = snapshots(seen);
+        try {
+            if (snapshots.isPresent()) {
+                save(snapshots.get(), seen.self().address())
+                        .ifPresent(id -> say("Saved a snapshot of the cluster: " + id));
+            }
+        } catch (EtcdException e) {
+            throw new CommandFailed(ExitCode.ETCD_REFUSED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
+        Instant now = snapshots.now();
+        return snapshots
+                .saveFrom(() -> stream(member), now, now)
+                .map(saved -> saved.id().toString());
+    }
+
+    @Override
+    public void endOldAlarms(Observation seen) {
+        try {
+            MemberId own = seen.identity().orElseThrow().member();
+            EtcdException.await(client.endAlarmsOfOthers(
+                    session.cluster().endpoint(seen.self().address()), own));
+        } catch (EtcdException e) {
+            log.warn(
+                    "cannot clear the alarms that came with the snapshot: {}. Run: etcdctl alarm disarm",
+                    e.getMessage());
+        }
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(
+                label, session.terminal().errors(), session.terminal().isInteractive());
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.etcdaws.rules.doctor.Upgrade;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URL;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -26,15 +25,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Saves a snapshot of this node's etcd. */
 final class SaveCommand implements Change<SaveCommand.Plan> {
     private static final Option<Boolean> IF_UPGRADING = Option.flag(
             "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
-
-    /** Something with a scheme, such as {@code https://}, is never meant as a file. */
-    private static final Pattern URL = Pattern.compile("(?s)[A-Za-z][A-Za-z0-9+.-]*:/.*");
 
     sealed interface Plan {}
 
@@ -63,8 +58,7 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
         Optional<String> target = session.invocation().argument();
         Optional<URI> location = target.flatMap(SnapshotLocations::parse);
         Optional<String> file = target.filter(text -> location.isEmpty());
-        if (file.filter(text ->
-                        text.isBlank() || text.equals("-") || URL.matcher(text).matches())
+        if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
                 .isPresent()) {
             throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }

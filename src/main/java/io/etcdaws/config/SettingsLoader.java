@@ -67,12 +67,10 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
 
     private DataDirectoryPart dataDirectory() {
         String key = "etcd.data-dir";
-        Origin given =
-                reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : Origin.SETTING;
+        Origin setting = reader.isRelative(key) ? Origin.RELATIVE_SETTING : Origin.SETTING;
+        Origin given = reader.comesFrom(key, EnvironmentVariables.ETCD_DATA_DIR) ? Origin.ETCD_VARIABLE : setting;
         return new DataDirectoryPart(
-                reader.dataPath(key).orElseThrow(() -> reader.invalid(key, "a path")),
-                reader.isGiven(key) ? given : Origin.DEFAULT,
-                reader.dataPath("etcd.wal-dir"));
+                reader.path(key), reader.isGiven(key) ? given : Origin.DEFAULT, reader.optionalPath("etcd.wal-dir"));
     }
 
     private ReconcileSettings reconcile(Mode mode) {

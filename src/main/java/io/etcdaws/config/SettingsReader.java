@@ -146,27 +146,8 @@ public record SettingsReader(Config given, Config merged, List<String> warnings)
         return path.map(Path::toAbsolutePath);
     }
 
-    /**
-     * A directory of etcd. A wrong one looks like a lost disk, and the member would be removed. So a relative path must
-     * prove that it is right.
-     */
-    Optional<Path> dataPath(String key) {
-        Optional<Path> path = optionalPath(key);
-        if (isRelative(key)
-                && !isFromEtcd(key)
-                && path.filter(SettingsReader::holdsData).isEmpty()) {
-            throw invalid(key, "an absolute path, because " + path.orElseThrow() + " has no data of etcd");
-        }
-        return path;
-    }
-
     boolean isRelative(String key) {
         return isSet(key) && !value(key).startsWith("/");
-    }
-
-    private static boolean holdsData(Path directory) {
-        String[] names = directory.toFile().list();
-        return names != null && Stream.of(names).anyMatch(name -> name.startsWith("member") || name.endsWith(".wal"));
     }
 
     Optional<Path> readableFile(String key) {

@@ -10,6 +10,11 @@ public final class SnapshotLocations {
 
     private SnapshotLocations() {}
 
+    /** Something with a scheme, such as {@code https://}, is never meant as a file. */
+    public static boolean isUrl(String text) {
+        return text.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*:/.*");
+    }
+
     /** Parses a location; empty if it is invalid. */
     public static Optional<URI> parse(String text) {
         try {

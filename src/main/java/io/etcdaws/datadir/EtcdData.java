@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 public final class EtcdData {
     private static final int LARGEST_NOTE_BYTES = 64 * LimitedFile.KIB;
     private static final String MEMBER = "member";
+    private static final String WAL = "wal";
     private static final DateTimeFormatter DATED =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
@@ -50,6 +51,8 @@ public final class EtcdData {
         DEFAULT,
         /** etcd's own variable. A container may have inherited it without the directory. */
         ETCD_VARIABLE,
+        /** The operator, with a relative path. In another working directory, it leads nowhere. */
+        RELATIVE_SETTING,
         /** The operator, in a setting of etcd-aws. */
         SETTING
     }
@@ -68,7 +71,7 @@ public final class EtcdData {
         this.path = path;
         this.origin = origin;
         this.member = path.resolve(MEMBER);
-        this.log = log.orElseGet(() -> member.resolve("wal"));
+        this.log = log.orElseGet(() -> member.resolve(WAL));
     }
 
     /**
@@ -115,6 +118,11 @@ public final class EtcdData {
             return unknown(
                     "of ETCD_DATA_DIR is missing or read-only here, so a lost disk is not recognized. If etcd-aws"
                             + " sees the same files as etcd, set ETCD_AWS_ETCD_DATA_DIR, too");
+        }
+        if (origin == Origin.RELATIVE_SETTING && !Files.exists(path)) {
+            return unknown(
+                    "does not exist, and etcd may have another working directory. So a lost disk is not recognized."
+                            + " Set etcd.data-dir to an absolute path");
         }
         return origin == Origin.DEFAULT
                 ? new Inspection(DataDirectory.UNKNOWN, Optional.empty())
@@ -256,12 +264,16 @@ public final class EtcdData {
             throw new IOException("etcd is using it. Stop etcd first");
         }
         Path kept = path.resolve(MEMBER + ".old-" + DATED.format(now));
+        // etcd empties a separate log directory when it starts without data, so the log goes with the data.
+        boolean separate = hasSeparateLog() && !WriteAheadLog.in(log).isEmpty();
+        if (separate) {
+            LogFiles.copy(log, Files.createDirectories(member).resolve(WAL));
+        }
         if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
             Files.move(member, kept, StandardCopyOption.ATOMIC_MOVE);
         }
-        // A separate log directory may be a mount point, which cannot be renamed.
-        if (!log.startsWith(member) && !WriteAheadLog.in(log).isEmpty()) {
-            moveFiles(log, Files.createDirectories(log.resolve("old-" + DATED.format(now))));
+        if (separate) {
+            LogFiles.delete(log);
         }
         return kept;
     }
@@ -272,14 +284,15 @@ public final class EtcdData {
             throw new IOException(member + " exists; an etcd has started meanwhile");
         }
         Files.move(prepared, member, StandardCopyOption.ATOMIC_MOVE);
+        // Until its log is there, too, etcd-aws refuses to start the data.
+        if (hasSeparateLog()) {
+            LogFiles.copy(member.resolve(WAL), log);
+            LogFiles.delete(member.resolve(WAL));
+        }
         claim(instance);
     }
 
-    private static void moveFiles(Path from, Path to) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, file -> !Files.isDirectory(file))) {
-            for (Path file : files) {
-                Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-            }
-        }
+    private boolean hasSeparateLog() {
+        return !log.startsWith(member);
     }
 }

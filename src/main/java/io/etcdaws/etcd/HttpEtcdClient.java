@@ -167,6 +167,11 @@ public final class HttpEtcdClient implements EtcdClient {
         return call(via, api -> v3(api, via).endNoSpace());
     }
 
+    /** Clears the alarms of all members but one. */
+    public CompletionStage<Void> endAlarmsOfOthers(Endpoint via, MemberId own) {
+        return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
+    }
+
     public CompletionStage<MemberMetrics> metrics(Endpoint of) {
         return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
     }

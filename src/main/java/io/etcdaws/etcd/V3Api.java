@@ -9,6 +9,7 @@ import io.etcdaws.etcd.EtcdClient.Lock;
 import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
+import io.etcdaws.management.Status;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Database;
 import io.etcdaws.model.Member;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -126,10 +128,18 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     /** Each member that has raised the alarm has its own. */
     CompletionStage<Void> endNoSpace() {
+        return endAlarms(alarm -> alarm.text("alarm").equals(NO_SPACE));
+    }
+
+    CompletionStage<Void> endAlarmsOfOthers(MemberId own) {
+        return endAlarms(alarm -> alarm.unsigned("memberID") != own.value());
+    }
+
+    private CompletionStage<Void> endAlarms(Predicate<EtcdJson> selected) {
         return call("/maintenance/alarm", new EtcdJson().put("action", "GET")).thenCompose(reply -> {
             CompletionStage<Void> ended = completedFuture(null);
             for (EtcdJson alarm : reply.json().objects("alarms").toList()) {
-                if (alarm.text("alarm").equals(NO_SPACE)) {
+                if (selected.test(alarm)) {
                     ended = ended.thenCompose(before -> run("/maintenance/alarm", alarm.put("action", "DEACTIVATE")));
                 }
             }

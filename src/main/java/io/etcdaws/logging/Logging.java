@@ -48,8 +48,18 @@ public final class Logging extends ContextAwareBase implements Configurator {
         }
     }
 
+    /** A command observes again and again, and would repeat the same warnings. */
+    public static void applyForCommand(LogPart settings) {
+        apply(quiet(settings));
+        if (!isConfiguredElsewhere() && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
+                    .iteratorForAppenders()
+                    .forEachRemaining(appender -> appender.addFilter(new FirstWarnings()));
+        }
+    }
+
     /** For commands that write results to standard output: logs only warnings, unless a lower level than INFO is set. */
-    public static LogPart quiet(LogPart settings) {
+    static LogPart quiet(LogPart settings) {
         return settings.level() == INFO ? new LogPart(WARN, settings.format()) : settings;
     }
 

@@ -151,4 +151,8 @@ public final class Describe {
     private static String lowerCase(Enum<?> state) {
         return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+
+    public static String megabytes(long bytes) {
+        return bytes / 1_000_000 + " MB";
+    }
 }

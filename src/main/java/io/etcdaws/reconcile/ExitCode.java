@@ -1,5 +1,8 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.aws.AwsFailure;
+import java.io.IOException;
+
 /** The exit codes of the process. */
 public enum ExitCode {
     /** The peers file is in place, or a plan was made. */
@@ -32,6 +35,11 @@ public enum ExitCode {
 
     ExitCode(int code) {
         this.code = code;
+    }
+
+    /** A file in a bucket fails because of AWS. */
+    public static ExitCode of(IOException failure) {
+        return failure.getCause() instanceof AwsFailure ? AWS : PEERS_FILE;
     }
 
     public int code() {

@@ -3,6 +3,7 @@ package io.etcdaws.restore;
 import com.google.gson.JsonParser;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.snapshot.DamagedSnapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,11 +15,18 @@ import java.util.stream.Stream;
 
 /** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or {@code etcdctl} before etcd 3.5. */
 public record EtcdTool(Path program) {
-    /** Enough that no client has ever seen a revision of the restored cluster. */
-    private static final String REVISIONS_AHEAD = "1000000000";
-
     /** The identity of a restored member. The token is that of its cluster. */
     record NewMember(String name, String peerUrl, String token) {}
+
+    /** The tool ran, and reported an error. */
+    private static final class Failed extends IOException {
+        private final String reason;
+
+        Failed(Path program, String reason) {
+            super(program + " failed: " + reason);
+            this.reason = reason;
+        }
+    }
 
     public static EtcdTool find() throws CommandFailed {
         Optional<Path> program = findProgram("etcdutl").or(() -> findProgram("etcdctl"));
@@ -37,28 +45,31 @@ public record EtcdTool(Path program) {
                 .findFirst();
     }
 
-    /** The revision of a snapshot's data. */
-    long revision(Path snapshot) throws IOException {
-        String said = run(List.of("snapshot", "status", snapshot.toString(), "--write-out=json"));
-        return JsonParser.parseString(said.substring(said.indexOf('{')))
+    /** The revision of a database that no etcd uses. Also checks its structure. */
+    long revision(String name, Path database) throws IOException {
+        String said;
+        try {
+            said = run(List.of("snapshot", "status", database.toString(), "--write-out=json"));
+        } catch (Failed e) {
+            throw new DamagedSnapshot(name, "its database does not pass the check (" + e.reason + ")");
+        }
+        return JsonParser.parseString(said.substring(said.lastIndexOf("{\"hash\"")))
                 .getAsJsonObject()
                 .get("revision")
                 .getAsLong();
     }
 
     /**
-     * Restores a snapshot as a cluster of one member.
+     * Restores a snapshot as a cluster of one member. Its checksum was verified when it was fetched.
      *
-     * @param checked whether the snapshot ends with its checksum; a copied database has none
      * @param target the data directory, which must not exist
+     * @param revisionsAhead by how much the revision is raised
      */
-    void restore(Path snapshot, boolean checked, Path target, NewMember member) throws IOException {
+    void restore(Path snapshot, Path target, NewMember member, long revisionsAhead) throws IOException {
         List<String> command = command(snapshot, target, member);
-        if (!checked) {
-            command.add("--skip-hash-check");
-        }
+        command.add("--skip-hash-check");
         if (raisesRevisions()) {
-            command.addAll(List.of("--bump-revision=" + REVISIONS_AHEAD, "--mark-compacted"));
+            command.addAll(List.of("--bump-revision=" + revisionsAhead, "--mark-compacted"));
         }
         run(command);
     }
@@ -93,7 +104,7 @@ public record EtcdTool(Path program) {
         if (process.onExit().join().exitValue() == 0) {
             return said;
         }
-        throw new IOException(program + " failed: " + said.substring(said.lastIndexOf('\n') + 1));
+        throw new Failed(program, ToolOutput.reason(said));
     }
 
     /** A program of etcd's release. It must not read the settings of the member on this node. */

@@ -6,32 +6,32 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.membership.Decision.Refuse;
 import io.etcdaws.rules.membership.Restoring;
 import io.etcdaws.rules.membership.UnknownFormat;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Restores a snapshot on this node as a new cluster, step by step:
  *
  * <ol>
+ *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link Planner};
  *   <li>wait until the old cluster has had time to recover;
  *   <li>write the group's present tag again, which shows that this node may write it;
- *   <li>make a new data directory from the snapshot, beside the present one;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
  *   <li>stop etcd here and set its data aside;
  *   <li>wait until no other node can start the old cluster any more, see {@link Restoring};
@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
  * <p>If a run is interrupted after the fourth step, the same command continues with the data that is prepared. Before that, it begins
  * anew.
  */
-public final class Restore {
+public final class Restore implements Closeable {
     /** After this time the group's tag was not late, but was overwritten by another node. */
     private static final Duration TIME_TO_SEE_TAG = Duration.ofSeconds(5);
 
@@ -54,50 +54,69 @@ public final class Restore {
     /**
      * The operator's request.
      *
-     * @param source the data to restore: {@code latest}, a snapshot's id, a file, or {@code -} for standard input
+     * @param source the data to restore: {@code latest}, an id, a file, a URL, or {@code -} for standard input
+     * @param location the source, if it is a URL
      * @param until the latest snapshot must not be newer than this
      * @param replace whether a cluster that serves may be replaced
+     * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
      * @param timeout how long the restore waits for the other nodes, and for etcd
      */
-    public record Request(String source, Optional<Instant> until, boolean replace, Duration timeout) {
-        /** The data that is asked for, as the operator wrote it. */
-        private String data() {
+    public record Request(
+            String source,
+            Optional<URI> location,
+            Optional<Instant> until,
+            boolean replace,
+            boolean acceptsLoss,
+            Duration timeout) {
+        public static final String LATEST = "latest";
+
+        boolean isLatest() {
+            return source.equals(LATEST);
+        }
+
+        /** The data that is asked for. */
+        String data() {
             return source + until.map(time -> " --at " + time).orElse("");
         }
     }
 
-    /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
-    public record Target(Path dataDirectory, Path peersFile, Policy policy) {}
+    /**
+     * Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
+     *
+     * @param log the directory of the write-ahead log, if it is not in the data directory
+     */
+    public record Target(Path dataDirectory, Optional<Path> log, Path peersFile, Policy policy) {}
 
     private final Site site;
-    private final Sources sources;
+    private final Planner planner;
+    private final Workspace workspace;
     private final RestoredData data;
     private final StartLock lock;
     private final Request request;
 
     public Restore(Site site, EtcdTool tool, Target target, Request request) {
         this.site = site;
-        this.data = new RestoredData(target.dataDirectory(), tool, target.policy());
-        this.sources = new Sources(site, tool, data, request);
+        this.data = new RestoredData(target.dataDirectory(), target.log());
+        this.workspace = data.workspace();
+        this.planner = new Planner(site, tool, data, workspace, target.policy(), request);
         // Keeps other runs of this program from deciding how etcd starts.
         this.lock = new StartLock(target.peersFile());
         this.request = request;
     }
 
-    /** Chooses the data, or finds a restore that was interrupted. Standard input is kept in a file until {@link #deleteFetched}. */
+    /** Chooses the data, or finds a restore that was interrupted. What it fetches and prepares is deleted by {@link #close}. */
     public RestorePlan plan() throws CommandFailed, IOException {
         data.requireOwner();
         Observation seen = observe();
         Optional<ClusterId> own = seen.dataDirectory().identity().map(DataDirectory.Identity::cluster);
-        Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, data.isPlaced(), seen));
+        Optional<Instant> placedAt = data.placedAt();
+        Optional<ClusterId> placed = own.filter(id -> Restoring.isPlaced(id, placedAt, seen));
         Optional<ClusterId> underWay = placed.or(() -> data.prepared().filter(id -> Restoring.mayResume(id, seen)));
         if (underWay.isPresent() && isSameRequest()) {
             return new RestorePlan.Finish(underWay.get(), placed.isPresent(), seen.self());
         }
         refuse(Restoring.mayBegin(seen, request.replace()));
-        RestorePlan.Begin plan = sources.choose(seen);
-        refuse(oldMembersOutside(plan.source(), seen));
-        return plan;
+        return planner.plan(seen);
     }
 
     /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
@@ -112,8 +131,10 @@ public final class Restore {
         }
     }
 
-    public void deleteFetched() throws IOException {
-        data.deleteFetched();
+    @Override
+    public void close() throws IOException {
+        workspace.close();
+        data.deleteIfUnused();
     }
 
     private ClusterId resume(RestorePlan.Finish plan) throws CommandFailed, IOException {
@@ -127,11 +148,12 @@ public final class Restore {
     }
 
     private ClusterId begin(RestorePlan.Begin plan) throws CommandFailed, IOException {
-        if (!site.confirm("Replace the data of group " + plan.group() + "?")) {
+        if (!site.confirm(
+                "Replace the data of group " + plan.choice().seen().group().name() + "?")) {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
         takeLock();
-        return restore(plan.source());
+        return restore(plan);
     }
 
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
@@ -164,12 +186,6 @@ public final class Restore {
         return seen;
     }
 
-    private Optional<Refuse> oldMembersOutside(Source source, Observation seen) {
-        Map<Address, PeerState> answers =
-                source.members().stream().distinct().collect(Collectors.toMap(Function.identity(), site::probe));
-        return source.version().cluster().flatMap(old -> Restoring.mayReplace(old, answers, seen));
-    }
-
     private static void refuse(Optional<Refuse> refusal) throws CommandFailed {
         if (refusal.isPresent()) {
             throw new CommandFailed(
@@ -178,21 +194,22 @@ public final class Restore {
         }
     }
 
-    private ClusterId restore(Source source) throws CommandFailed, IOException {
-        Observation seen = request.replace() ? requireMayBegin() : awaitLoss();
+    private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        Observation seen = requireMayBegin();
+        if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
+            seen = awaitLoss(seen.now());
+        }
         Optional<ClusterTag> present = Restoring.presentTag(seen);
         if (present.isPresent()) {
             site.writeTag(present.get(), seen);
         }
-        sources.fetch(source, seen);
-        ClusterId restored = prepare(source, seen.self());
+        ClusterId restored = claimWith(plan, seen);
         place(restored, seen.self());
         return restored;
     }
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
-    private Observation awaitLoss() throws CommandFailed {
-        Instant since = requireMayBegin().now();
+    private Observation awaitLoss(Instant since) throws CommandFailed {
         site.say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = requireMayBegin();
         while (!Restoring.isLost(since, seen)) {
@@ -202,43 +219,37 @@ public final class Restore {
         return seen;
     }
 
-    /** Prepares the data, and tags the group. If that fails, this node keeps its own data. */
-    private ClusterId prepare(Source source, Node self) throws CommandFailed, IOException {
+    /** Keeps the prepared data, and tags the group. */
+    private ClusterId claimWith(RestorePlan.Begin plan, Observation seen) throws CommandFailed, IOException {
+        saveReplaced(seen);
+        Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> Survey.running(site, seen));
+        if (newer.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    newer.get()
+                            + " has later changes than the plan showed. Nothing was changed. Run this command again");
+        }
         try {
-            Path file = source.file();
-            if (source.kind() == Source.Kind.OWN_DATABASE) {
-                // It can only be read when its etcd has stopped.
-                file = setOldAside().orElseThrow().resolve(RestoredData.DATABASE);
-            }
-            ClusterId restored = data.prepare(file, source.kind().hasChecksum(), self);
+            ClusterId restored = data.begin(
+                    plan.directory(), request.data(), plan.choice().wish().goesBack());
             site.say("The data is restored as cluster " + restored + ", and not in place yet");
-            saveReplaced();
-            data.begin(request.data());
             claim(restored);
             return restored;
         } catch (CommandFailed | IOException | RuntimeException e) {
-            data.putBack(self.id());
             data.cleanUp();
             throw e;
         }
     }
 
     /** Saves the present state of a cluster that serves, since a restore to an older point may turn out to be a mistake. */
-    private void saveReplaced() throws CommandFailed, IOException {
-        Observation seen = observe();
+    private void saveReplaced(Observation seen) throws CommandFailed, IOException {
         Optional<Address> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
-            site.saveSnapshot(serving.get(), seen, Optional.of(data.replacedFile()));
+            site.saveReplaced(serving.get(), seen, data.replacedFile());
         }
-    }
-
-    private Optional<Path> setOldAside() throws IOException {
-        Optional<Path> kept = data.setOldAside();
-        kept.ifPresent(path -> site.say("The data that was on this node is kept in " + path));
-        return kept;
     }
 
     /** Tags the group. While the data was prepared, another restore may have begun. */
@@ -248,7 +259,7 @@ public final class Restore {
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
-        setOldAside();
+        data.setOldAside().ifPresent(path -> site.say("The data that was on this node is kept in " + path));
         awaitOthers(restored, self);
         data.putInPlace(self.id());
         site.say("The restored data is in place; etcd starts with it now");
@@ -331,6 +342,7 @@ public final class Restore {
         boolean reminded = false;
         Observation seen = observe();
         while (!Restoring.servesHere(restored, seen)) {
+            endOldAlarms(restored, seen);
             if (!reminded && site.now().isAfter(began.plus(TIME_TO_START))) {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
@@ -338,6 +350,7 @@ public final class Restore {
             pause(began.plus(request.timeout()), "etcd does not serve the restored data; see its log");
             seen = observe();
         }
+        endOldAlarms(restored, seen);
         site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
         saveFirst(seen);
         site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
@@ -345,10 +358,16 @@ public final class Restore {
         data.cleanUp();
     }
 
+    private void endOldAlarms(ClusterId restored, Observation seen) {
+        if (Restoring.hasOldAlarm(restored, seen)) {
+            site.endOldAlarms(seen);
+        }
+    }
+
     /** The restore has succeeded even if this step fails. */
     private void saveFirst(Observation seen) {
         try {
-            site.saveSnapshot(seen.self().address(), seen, Optional.empty());
+            site.saveFirst(seen);
         } catch (CommandFailed | IOException e) {
             site.say("No first snapshot was saved: " + e.getMessage());
         }

@@ -2,6 +2,9 @@ package io.etcdaws.restore;
 
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Node;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.DataChoice;
+import java.nio.file.Path;
 import java.util.List;
 
 /** What a restore will do. */
@@ -9,8 +12,13 @@ public sealed interface RestorePlan {
     /** For the operator: the data, and what is lost with it. */
     List<String> lines();
 
-    /** Restores this data. */
-    record Begin(Source source, String group, List<String> lines) implements RestorePlan {}
+    /**
+     * Restores this data.
+     *
+     * @param directory the data directory that was made from it, and tried
+     * @param choice what the data was chosen from
+     */
+    record Begin(Candidate data, Path directory, DataChoice choice, List<String> lines) implements RestorePlan {}
 
     /**
      * Finishes a restore that was interrupted.
@@ -20,7 +28,7 @@ public sealed interface RestorePlan {
     record Finish(ClusterId cluster, boolean placed, Node self) implements RestorePlan {
         @Override
         public List<String> lines() {
-            return List.of("Finishing the interrupted restore");
+            return List.of("Finishing the interrupted restore. Its data stays as it is; nothing else is restored");
         }
     }
 }

@@ -5,8 +5,6 @@ import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;
-import io.etcdaws.model.Node;
-import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
@@ -14,6 +12,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -29,28 +28,32 @@ final class RestoredData {
     private static final String WORK = "restoring";
 
     private static final String REQUEST = "request";
+    private static final String GOES_BACK = "goes-back";
 
     /** The database in a member's directory. */
-    static final Path DATABASE = Path.of("snap", "db");
+    private static final Path DATABASE = Path.of("snap", "db");
 
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path directory;
     private final EtcdData etcdData;
-    private final EtcdTool tool;
-    private final Policy policy;
     private Optional<Path> kept = Optional.empty();
 
-    RestoredData(Path directory, EtcdTool tool, Policy policy) {
-        this.directory = directory;
-        this.etcdData = new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty());
-        this.tool = tool;
-        this.policy = policy;
+    private boolean created;
+
+    RestoredData(Path directory, Optional<Path> log) {
+        this.directory = directory.toAbsolutePath().normalize();
+        this.etcdData = new EtcdData(directory, EtcdData.Origin.SETTING, log);
+    }
+
+    Workspace workspace() {
+        return new Workspace(directory.resolve(WORK));
     }
 
     /** Creates the directory if necessary, as etcd does. Fails if this user's files would not be etcd's. */
     void requireOwner() throws CommandFailed, IOException {
+        created = !Files.exists(directory);
         Files.createDirectories(directory, OWNER_ONLY);
         String owner = Files.getOwner(directory).getName();
         String user = System.getProperty("user.name");
@@ -66,28 +69,43 @@ final class RestoredData {
         return Files.createDirectories(directory.resolve(WORK)).resolve(name);
     }
 
-    /** Where this run puts a snapshot that it has fetched. */
-    Path fetchedFile() throws IOException {
-        return workFile("fetched-" + ProcessHandle.current().pid());
-    }
-
-    /** Deletes the fetched snapshot. What another run has prepared stays. */
-    void deleteFetched() throws IOException {
-        Files.deleteIfExists(fetchedFile());
+    /** Deletes the directory if this run has created it and put nothing into it. */
+    void deleteIfUnused() throws IOException {
         try {
-            Files.delete(directory.resolve(WORK));
+            if (created) {
+                Files.delete(directory);
+            }
         } catch (DirectoryNotEmptyException e) {
-            // A restore is under way.
+            // It has the restored data.
         }
     }
 
-    void begin(String request) throws IOException {
+    /**
+     * Takes over a prepared data directory, so that a later run can finish the restore.
+     *
+     * @return the new cluster's id
+     */
+    ClusterId begin(Path prepared, String request, boolean goesBack) throws IOException {
+        Path target = workFile("data");
+        delete(target);
+        Files.move(prepared, target, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(workFile(REQUEST), request);
+        Files.writeString(workFile(GOES_BACK), goesBack ? request : "");
+        return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
+    }
+
+    /** Whether an earlier run with this request began to replace a cluster that served. */
+    boolean wentBack(String request) throws IOException {
+        return note(GOES_BACK).filter(request::equals).isPresent();
     }
 
     /** The request that is being restored, if a restore has begun. */
     Optional<String> begun() throws IOException {
-        Path note = directory.resolve(WORK).resolve(REQUEST);
+        return note(REQUEST);
+    }
+
+    private Optional<String> note(String name) throws IOException {
+        Path note = directory.resolve(WORK).resolve(name);
         return Files.exists(note) ? Optional.of(LimitedFile.readText(note, 64 * LimitedFile.KIB)) : Optional.empty();
     }
 
@@ -112,12 +130,15 @@ final class RestoredData {
                 + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".db");
     }
 
-    /** The databases of this node's members: the present one first, then those that were set aside, the latest first. */
-    List<Path> databases() throws IOException {
+    Path presentDatabase() {
+        return directory.resolve("member").resolve(DATABASE);
+    }
+
+    /** The databases that were set aside, the latest first. */
+    List<Path> oldDatabases() throws IOException {
         try (Stream<Path> children = Files.list(directory)) {
-            return children.filter(child -> child.getFileName().toString().matches("member(\\.old-.*)?"))
-                    .sorted(Comparator.comparing((Path child) -> !child.endsWith("member"))
-                            .thenComparing(Comparator.<Path>reverseOrder()))
+            return children.filter(child -> child.getFileName().toString().startsWith("member.old-"))
+                    .sorted(Comparator.reverseOrder())
                     .map(child -> child.resolve(DATABASE))
                     .filter(Files::isRegularFile)
                     .toList();
@@ -127,22 +148,6 @@ final class RestoredData {
     /** Whether an etcd runs with the present data. */
     boolean isInUse() throws IOException {
         return etcdData.isInUse();
-    }
-
-    /**
-     * Makes a data directory from a snapshot, which is not in place yet.
-     *
-     * @return the new cluster's id
-     */
-    ClusterId prepare(Path file, boolean checked, Node self) throws IOException {
-        Path target = workFile("data");
-        delete(target);
-        // Old members would take a cluster with the same token for theirs.
-        String token =
-                policy.clusterToken() + "-" + Long.toHexString(Instant.now().toEpochMilli());
-        String peerUrl = policy.peerUrl(self.address()).text();
-        tool.restore(file, checked, target, new EtcdTool.NewMember(self.id().value(), peerUrl, token));
-        return prepared().orElseThrow(() -> new IOException("the restored data in " + target + " has no cluster id"));
     }
 
     /**
@@ -174,15 +179,19 @@ final class RestoredData {
         etcdData.adopt(workFile("data").resolve("member"), self);
     }
 
-    /** Whether that was done, and {@link #cleanUp} was not. */
-    boolean isPlaced() {
+    /** When that was done, unless {@link #cleanUp} was done since. */
+    Optional<Instant> placedAt() throws IOException {
         Path made = directory.resolve(WORK).resolve("data");
-        return Files.exists(made) && !Files.exists(made.resolve("member"));
+        return Files.exists(made) && !Files.exists(made.resolve("member"))
+                ? Optional.of(Files.getLastModifiedTime(made).toInstant())
+                : Optional.empty();
     }
 
-    /** Deletes what was only made for the restore. */
+    /** Deletes what was only made for the restore. The workspaces of other runs stay. */
     void cleanUp() throws IOException {
-        delete(directory.resolve(WORK));
+        for (String name : List.of("data", REQUEST, GOES_BACK)) {
+            delete(directory.resolve(WORK).resolve(name));
+        }
     }
 
     /** Deletes a file or a directory with its content, if it exists. */

@@ -5,13 +5,19 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** What a restore needs from AWS, the peers and the operator. All methods block. */
 public interface Site {
@@ -20,23 +26,36 @@ public interface Site {
 
     void writeTag(ClusterTag tag, Observation observation) throws CommandFailed;
 
-    PeerState probe(Address address);
+    Map<Address, PeerState> probe(Set<Address> addresses);
 
     /** The revision of the data that the member at an address holds; empty if it does not report one. */
     OptionalLong revision(Address address);
 
+    /** Begins to read a snapshot from a member. */
+    InputStream snapshotOf(Address member) throws IOException;
+
     /** The group's snapshots; empty if no location is configured. */
     Optional<Snapshots> snapshots(Observation observation);
 
-    /**
-     * Saves a snapshot of a member.
-     *
-     * @param otherwise the file to save it to if no location is configured; if empty, none is saved then
-     */
-    void saveSnapshot(Address member, Observation observation, Optional<Path> otherwise)
-            throws CommandFailed, IOException;
+    SnapshotStore store(URI location, Observation observation);
+
+    InputStream standardInput();
+
+    /** See {@link ScratchEtcd#serve}. */
+    void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped;
+
+    /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
+    void saveReplaced(Address member, Observation observation, Path file) throws CommandFailed, IOException;
+
+    /** Saves the first snapshot of the restored cluster, if a location is configured. */
+    void saveFirst(Observation observation) throws CommandFailed, IOException;
+
+    /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
+    void endOldAlarms(Observation observation);
 
     void say(String line);
+
+    Progress progress(String label);
 
     boolean confirm(String question) throws CommandFailed;
 

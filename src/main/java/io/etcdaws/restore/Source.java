@@ -1,44 +1,56 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.model.Address;
+import io.etcdaws.model.PeerUrl;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.DataVersion;
-import java.nio.file.Path;
-import java.time.temporal.ChronoUnit;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Data that can be restored.
+ * Data that can be restored, and how it is read.
  *
- * @param name what the operator calls it
- * @param file a snapshot, or a member's database
- * @param kind what kind of file it is
- * @param version which state of the data it holds
- * @param members where the members of its cluster were, if that is known
+ * @param size of its database, if that is known before it is read
+ * @param etcdVersion of the member that it is from, if that is known
  */
-public record Source(String name, Path file, Kind kind, DataVersion version, List<Address> members) {
-    enum Kind {
-        /** A snapshot that ends with its checksum. */
-        SNAPSHOT,
-        /** The same. It is in the store, and has to be fetched first. */
-        STORED,
-        /** A member's database, which has no checksum and which no etcd uses. */
-        DATABASE,
-        /** The database of this node's member. Its etcd may run or be about to start. */
-        OWN_DATABASE;
-
-        boolean hasChecksum() {
-            return this == SNAPSHOT || this == STORED;
-        }
+record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersion, Opener opener) {
+    /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
+    interface Opener {
+        InputStream open() throws IOException, CommandFailed;
     }
 
-    /** The same data, with the members that another source of the same cluster names. */
-    Source withMembersOf(Source other) {
-        boolean same = version.cluster().isPresent() && version.cluster().equals(other.version.cluster());
-        return same ? new Source(name, file, kind, version, other.members) : this;
+    static Source stored(Snapshot snapshot, Snapshots snapshots) {
+        SnapshotId id = snapshot.id();
+        Candidate candidate = new Candidate(
+                id.toString(),
+                id.toString(),
+                snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT,
+                new DataVersion(Optional.of(id.cluster()), snapshot.revision(), snapshot.takenAt()),
+                snapshot.members().stream()
+                        .map(it -> new Candidate.KnownMember(
+                                it.name(), PeerUrl.parse(it.peerUrl()).host()))
+                        .toList());
+        return new Source(
+                candidate,
+                OptionalLong.of(snapshot.size()),
+                Optional.of(snapshot.etcdVersion()),
+                () -> snapshots.open(snapshot));
     }
 
-    @Override
-    public String toString() {
-        return name + " (revision " + version.revision() + ", " + version.at().truncatedTo(ChronoUnit.SECONDS) + ")";
+    /** A file says neither which cluster it is from nor, before it is read, which revision it has. */
+    static Source file(String name, Instant written, Opener opener) {
+        DataVersion version = new DataVersion(Optional.empty(), 0, written);
+        return of(new Candidate(name, name, Candidate.Kind.GIVEN, version, List.of()), opener);
+    }
+
+    static Source of(Candidate candidate, Opener opener) {
+        return new Source(candidate, OptionalLong.empty(), Optional.empty(), opener);
     }
 }

@@ -24,6 +24,7 @@ import java.util.Locale;
  * @param sha256 of the database, in hexadecimal
  * @param etcdVersion of the member that it was taken from, such as {@code 3.5.16}
  * @param members the cluster's members at that time
+ * @param beforeRestore whether a restore saved it just before it replaced the cluster
  */
 public record Snapshot(
         SnapshotId id,
@@ -32,7 +33,8 @@ public record Snapshot(
         long size,
         String sha256,
         String etcdVersion,
-        List<SnapshotMember> members) {
+        List<SnapshotMember> members,
+        boolean beforeRestore) {
     /** A description without the field has this format, too. docs/formats.md says when it changes. */
     private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
 
@@ -48,6 +50,18 @@ public record Snapshot(
 
     public Snapshot {
         members = List.copyOf(members);
+    }
+
+    /** A regular snapshot. */
+    public Snapshot(
+            SnapshotId id,
+            Instant takenAt,
+            long revision,
+            long size,
+            String sha256,
+            String etcdVersion,
+            List<SnapshotMember> members) {
+        this(id, takenAt, revision, size, sha256, etcdVersion, members, false);
     }
 
     /** As it is kept. */
@@ -66,12 +80,16 @@ public record Snapshot(
         json.addProperty("sha256", sha256);
         json.addProperty("etcdVersion", etcdVersion);
         json.add("members", GSON.toJsonTree(members));
+        if (beforeRestore) {
+            json.addProperty("beforeRestore", true);
+        }
         return json;
     }
 
     /** One line for people. */
     public String summary() {
-        return String.format(Locale.ROOT, "%s  revision %d, %.1f MB, etcd %s", id, revision, size / 1e6, etcdVersion);
+        return String.format(Locale.ROOT, "%s  revision %d, %.1f MB, etcd %s", id, revision, size / 1e6, etcdVersion)
+                + (beforeRestore ? ", before a restore" : "");
     }
 
     /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
@@ -98,7 +116,8 @@ public record Snapshot(
                     field(json, "size").getAsLong(),
                     field(json, "sha256").getAsString(),
                     field(json, "etcdVersion").getAsString(),
-                    members);
+                    members,
+                    new JsonPrimitive(true).equals(json.get("beforeRestore")));
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {

@@ -75,8 +75,15 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
         List<SnapshotMember> members = member.members().stream()
                 .map(it -> new SnapshotMember(it.name(), it.peerUrls().get(0).text()))
                 .toList();
-        Snapshot saved =
-                new Snapshot(id, now, member.revision(), data.databaseSize(), data.sha256(), member.version(), members);
+        Snapshot saved = new Snapshot(
+                id,
+                now,
+                member.revision(),
+                data.databaseSize(),
+                data.sha256(),
+                member.version(),
+                members,
+                snapshots.marksBeforeRestore());
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!writeText(id + Snapshots.DESCRIPTION, saved.toJson())) {
             // That description is left from other data.

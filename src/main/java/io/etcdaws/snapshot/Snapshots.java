@@ -52,14 +52,21 @@ public final class Snapshots {
 
     private final SnapshotStore store;
     private final String prefix;
+    private final boolean beforeRestore;
 
-    private Snapshots(SnapshotStore store, String prefix) {
+    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore) {
+        this.beforeRestore = beforeRestore;
         this.store = store;
         this.prefix = prefix;
     }
 
     public static Snapshots of(SnapshotStore store, String group) {
-        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/");
+        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false);
+    }
+
+    /** The same, but what it saves is marked as the state before a restore. */
+    public Snapshots beforeRestore() {
+        return new Snapshots(store, prefix, true);
     }
 
     /** The names of the groups that have snapshots in a store, sorted. */
@@ -192,6 +199,10 @@ public final class Snapshots {
             throws IOException, E {
         SnapshotWriter.Result result = writer().save(origin, at, now);
         return result.own() ? Optional.of(result.snapshot()) : Optional.empty();
+    }
+
+    boolean marksBeforeRestore() {
+        return beforeRestore;
     }
 
     SnapshotWriter writer() {

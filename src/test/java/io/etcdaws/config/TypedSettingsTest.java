@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.etcd.PemFixtures;
+import io.etcdaws.model.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,10 +75,6 @@ final class TypedSettingsTest {
     @ValueSource(
             strings = {
                 "~/etcd",
-                "etcd",
-                "src",
-                ".",
-                "var/lib/etcd",
                 "$HOME/etcd",
                 "/mnt/${NAME}",
                 "'/mnt/etcd",
@@ -92,6 +89,15 @@ final class TypedSettingsTest {
                     "is '" + path + "' (environment variable " + variable + "): must be",
                     refusal(() -> load(Map.of(variable, path))));
         }
+    }
+
+    @Test
+    void aRelativeDataDirectoryThatDoesNotExistIsUnknownAndNotLost() {
+        Settings settings = load(Map.of(DATA, "var/lib/etcd"));
+
+        assertEquals(
+                DataDirectory.UNKNOWN, settings.dataDirectory().data().inspect().directory());
+        assertContains("Use an absolute path", settings.warnings().toString());
     }
 
     @Test

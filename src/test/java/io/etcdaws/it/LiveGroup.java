@@ -148,6 +148,12 @@ final class LiveGroup {
         mayBeUnaudited = changes;
     }
 
+    /** Stops the writes and the monitoring, for a test that loses the quorum or goes back in time. */
+    void withoutInvariants() {
+        writes.stop();
+        polls.stop();
+    }
+
     LabGroup group() {
         return group;
     }

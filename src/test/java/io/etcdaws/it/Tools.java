@@ -24,6 +24,7 @@ final class Tools {
     enum Etcd {
         V3_4,
         V3_5,
+        V3_7,
         /** The release that new stacks get. Without the lab's tools, the one on the PATH. */
         CURRENT;
 

@@ -13,7 +13,12 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +58,7 @@ final class FakeSite implements Site {
     boolean othersConfirm = true;
     boolean othersCancel;
     boolean mayTag = true;
+    boolean etcdServes = true;
     boolean killedAfterTagging;
 
     FakeSite(Path data) {
@@ -116,8 +124,41 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public PeerState probe(Address address) {
-        return new PeerState.NotServing();
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        return addresses.stream().collect(Collectors.toMap(address -> address, address -> new PeerState.NotServing()));
+    }
+
+    @Override
+    public InputStream snapshotOf(Address member) throws IOException {
+        throw new IOException("no etcd runs there");
+    }
+
+    @Override
+    public SnapshotStore store(URI location, Observation observation) {
+        return new DirectoryStore(Path.of(location.getPath()));
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    @Override
+    public void serveInScratch(Path dataDirectory) throws IOException {
+        count();
+        if (!etcdServes) {
+            throw new IOException("etcd does not start with the restored data: unsupported version");
+        }
+    }
+
+    @Override
+    public void endOldAlarms(Observation observation) {
+        throw new AssertionError("there is no alarm");
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label, System.err, false);
     }
 
     @Override
@@ -131,7 +172,12 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public void saveSnapshot(Address member, Observation observation, Optional<Path> otherwise) {
+    public void saveReplaced(Address member, Observation observation, Path file) {
+        count();
+    }
+
+    @Override
+    public void saveFirst(Observation observation) {
         count();
     }
 

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
+import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
@@ -16,16 +19,25 @@ import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a restore, with etcd's tool, AWS and the other nodes replaced. */
 class RestoreTest {
@@ -33,7 +45,9 @@ class RestoreTest {
     private static final String TOOL = """
             #!/bin/sh
             case "$2 $3" in
-              status*) echo '{"hash":1,"revision":7,"totalKey":1,"totalSize":20480}' ;;
+              status*)
+                if grep -q zeroed "$3"; then printf 'panic: page 9: invalid type\\n\\ttx_check.go:30 +0xf2\\n'; exit 2; fi
+                echo '{"hash":1,"revision":7,"totalKey":1,"totalSize":20480}' ;;
               "restore --help") echo "--bump-revision" ;;
               restore*)
                 echo "$*" >>"${0%/*}/restored"
@@ -44,13 +58,20 @@ class RestoreTest {
             esac
             """;
 
-    /** Odd, so that the last answer of {@link FakeSite} before the timeout lists both nodes. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(21);
+    private static final String RELEASED =
+            "src/test/resources/released/fb450a68/stored/snapshots/etcd-1/1e8aba2dfc0e331f/2026-12-26T055006Z";
+
+    /** Even, so that the last answer of {@link FakeSite} before the timeout lists both nodes. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(22);
 
     @TempDir
     Path directory = Path.of("unset");
 
     private boolean replace;
+
+    /** No etcd runs on the other node, which may have data. */
+    private boolean acceptsLoss = true;
+
     private Path data = Path.of("unset");
     private Path snapshot = Path.of("unset");
     private FakeSite site = new FakeSite(Path.of("unset"));
@@ -60,33 +81,62 @@ class RestoreTest {
         Path tool = Files.writeString(directory.resolve("etcdutl"), TOOL);
         Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
         Files.write(directory.resolve("log"), Samples.writeAheadLog(0));
-        snapshot = Files.writeString(directory.resolve("snapshot"), "a snapshot");
+        snapshot = Files.copy(
+                Path.of(RELEASED + ".db.gz"), directory.resolve("snapshot"), StandardCopyOption.REPLACE_EXISTING);
         data = Files.createTempDirectory(directory, "data");
         Files.createDirectories(data.resolve("member/snap"));
-        Files.writeString(data.resolve("member/snap/db"), "old");
+        try (InputStream released = new GZIPInputStream(Files.newInputStream(snapshot))) {
+            byte[] withChecksum = released.readAllBytes();
+            Files.write(data.resolve("member/snap/db"), Arrays.copyOf(withChecksum, withChecksum.length - 32));
+        }
         Files.createDirectories(data.resolve("member/wal"));
         Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
         site = new FakeSite(data);
     }
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
-        Target target = new Target(data, directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
-        Request request = new Request(source, Optional.empty(), replace, TIMEOUT);
-        Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request);
-        try {
+        Target target =
+                new Target(data, Optional.empty(), directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
+        Request request =
+                new Request(source, SnapshotLocations.parse(source), Optional.empty(), replace, acceptsLoss, TIMEOUT);
+        try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
                 plan.lines().forEach(site::say);
             } else {
                 restore.apply(plan);
             }
-        } finally {
-            restore.deleteFetched();
         }
     }
 
+    /** Stores a copy of a released snapshot with this name and revision. */
+    private SnapshotId store(String group, String name, long revision) throws IOException {
+        Path store = directory.resolve("store");
+        site.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
+        SnapshotId id = SnapshotId.parse(name).orElseThrow();
+        JsonObject released = JsonParser.parseString(Files.readString(Path.of(RELEASED + ".json")))
+                .getAsJsonObject();
+        Snapshot description = new Snapshot(
+                id,
+                id.at(),
+                revision,
+                released.get("size").getAsLong(),
+                released.get("sha256").getAsString(),
+                "3.7.4",
+                List.of());
+        Files.createDirectories(store.resolve(group + "/" + id.cluster()));
+        Files.writeString(store.resolve(group + "/" + id + ".json"), description.toJson());
+        Files.copy(Path.of(RELEASED + ".db.gz"), store.resolve(group + "/" + id + ".db.gz"));
+        return id;
+    }
+
     private String inPlace() throws IOException {
-        return Files.readString(data.resolve("member/snap/db")).strip();
+        return contentOf(data.resolve("member"));
+    }
+
+    private static String contentOf(Path member) throws IOException {
+        Path database = member.resolve("snap/db");
+        return Files.size(database) > 100 ? "old" : Files.readString(database).strip();
     }
 
     private List<Path> setAside() throws IOException {
@@ -101,12 +151,11 @@ class RestoreTest {
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
-        assertEquals("old", Files.readString(setAside().get(0).resolve("snap/db")));
+        assertEquals("old", contentOf(setAside().get(0)));
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
         assertTrue(site.tag.matches(FakeSite.RESTORED + " replaces [0-9a-f]+ c1"), site.tag);
         String command = Files.readString(directory.resolve("restored"));
-        assertTrue(command.contains("--bump-revision=1000000000 --mark-compacted"), command);
-        assertFalse(command.contains("--skip-hash-check"), command);
+        assertTrue(command.strip().matches(".* --bump-revision=[0-9]{16} --mark-compacted"), command);
     }
 
     @Test
@@ -123,12 +172,8 @@ class RestoreTest {
 
     @Test
     void latestSkipsAnOlderSnapshotThatItCannotReadAndRefusesALaterOne() throws Exception {
-        Path store = directory.resolve("store");
-        Path files = Files.createDirectories(store.resolve("etcd/c1"));
-        site.snapshots = Optional.of(Snapshots.of(new DirectoryStore(store), "etcd"));
-        SnapshotId id = SnapshotId.parse("c1/2026-01-02T000000Z").orElseThrow();
-        Snapshot good = new Snapshot(id, id.at(), 9, 1, "ab", "3.5.16", List.of());
-        Files.writeString(files.resolve("2026-01-02T000000Z.json"), good.toJson());
+        SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
+        Path files = directory.resolve("store/etcd/c1");
         Files.writeString(files.resolve("2026-01-01T000000Z.json"), "damaged");
 
         restore("latest", true);
@@ -136,6 +181,7 @@ class RestoreTest {
         assertTrue(site.said.contains("2026-01-01T000000Z.json"), site.said);
 
         Files.writeString(files.resolve("2026-01-03T000000Z.json"), "{\"format\": 2}");
+        acceptsLoss = false;
         assertRefused("it has format 2", "latest");
         assertRefused("run: etcd-aws snapshot restore " + id, "latest");
 
@@ -166,9 +212,7 @@ class RestoreTest {
     void restoresThisNodesOwnDataIfThereIsNoSnapshot() throws Exception {
         restore("latest", false);
 
-        String command = Files.readString(directory.resolve("restored"));
-        assertTrue(command.contains(setAside().get(0) + "/snap/db"), command);
-        assertTrue(command.contains("--skip-hash-check"), command);
+        assertTrue(site.said.contains("Data to restore: this node's own data"), site.said);
         assertEquals("restored", inPlace());
     }
 
@@ -237,6 +281,108 @@ class RestoreTest {
 
         assertEquals(1, restored(), "writes since then are kept");
         assertFalse(Files.exists(data.resolve("restoring")));
+    }
+
+    @Test
+    void daysAfterAnInterruptedRestoreTheSameCommandRestoresAgain() throws Exception {
+        restore(snapshot.toString(), false);
+        Path left = Files.createDirectories(data.resolve("restoring/data"));
+        Files.writeString(data.resolve("restoring/request"), snapshot.toString());
+        Files.setLastModifiedTime(left, FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        replace = true;
+        site.said = "";
+
+        restore(snapshot.toString(), true);
+
+        assertTrue(site.said.startsWith("Data to restore: " + snapshot), site.said);
+    }
+
+    private String failure(ExitCode code, String source, boolean dryRun) throws IOException {
+        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore(source, dryRun));
+        assertEquals(code, failed.exitCode(), failed::toString);
+        assertEquals("old", inPlace());
+        assertEquals("c1", site.tag);
+        assertFalse(Files.exists(data.resolve("restoring")));
+        return String.valueOf(failed.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void dataThatTheInstalledEtcdDoesNotServeChangesNothing(boolean dryRun) throws IOException {
+        SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
+        site.etcdServes = false;
+
+        String why = failure(ExitCode.PEERS_FILE, id.toString(), dryRun);
+
+        assertTrue(why.contains("unsupported version. It is from etcd 3.7.4"), why);
+    }
+
+    @Test
+    void aSnapshotThatIsCutOffIsCalledDamagedAndTheOneBeforeIsOffered() throws Exception {
+        SnapshotId before = store("etcd", "c1/2026-01-01T000000Z", 8);
+        Path newest = directory.resolve("store/etcd/" + store("etcd", "c1/2026-01-02T000000Z", 9) + ".db.gz");
+        Files.write(newest, Arrays.copyOf(Files.readAllBytes(newest), (int) Files.size(newest) / 2));
+
+        String why = failure(ExitCode.PEERS_FILE, "latest", false);
+
+        assertTrue(why.contains("is damaged: it is empty or cut off"), why);
+        assertTrue(why.endsWith("run: etcd-aws snapshot restore " + before), why);
+        restore(before.toString(), false);
+        assertEquals("restored", inPlace());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "member.old-20260101T000000Z"})
+    void aDamagedDatabaseOnThisNodeDoesNotBlockAGoodSnapshot(String member) throws Exception {
+        SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
+        Files.writeString(
+                Files.createDirectories(data.resolve(member + "/snap")).resolve("db"), "zeroed");
+
+        restore("latest", false);
+
+        assertTrue(site.said.contains("Data to restore: " + id), site.said);
+        assertTrue(site.said.contains(member + "/snap/db is damaged"), site.said);
+        assertFalse(site.said.contains("tx_check.go"), site.said);
+        assertEquals("restored", inPlace());
+    }
+
+    @Test
+    void aSnapshotThatDoesNotFitIsRefusedBeforeItIsRead() throws IOException {
+        Path description = directory.resolve("store/etcd/" + store("etcd", "c1/2026-01-02T000000Z", 9) + ".json");
+        Files.writeString(
+                description, Files.readString(description).replaceFirst("(\"size\": \\d+)", "$1000000000000"));
+
+        String why = failure(ExitCode.PEERS_FILE, "latest", true);
+
+        assertTrue(why.contains("more free space in " + data), why);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', c2/2026-01-02T000000Z of group prod",
+        "/prod/, c2/2026-01-02T000000Z of group prod",
+        "/prod/c2/2026-01-01T000000Z, /prod/c2/2026-01-01T000000Z (revision 7",
+        "/prod/c2/2026-01-01T000000Z.db.gz, /prod/c2/2026-01-01T000000Z.db.gz (revision 7",
+    })
+    void restoresFromTheLocationOfAnotherGroup(String path, String restored) throws Exception {
+        store("prod", "c2/2026-01-01T000000Z", 8);
+        store("prod", "c2/2026-01-02T000000Z", 9);
+
+        restore("file://" + directory.resolve("store") + path, false);
+
+        assertTrue(site.said.lines().findFirst().orElseThrow().contains(restored), site.said);
+        assertEquals("restored", inPlace());
+    }
+
+    @Test
+    void aLocationWithSeveralGroupsListsThem() throws IOException {
+        store("prod", "c2/2026-01-01T000000Z", 8);
+        store("test", "c3/2026-01-02T000000Z", 9);
+        String location = "file://" + directory.resolve("store");
+
+        String why = failure(ExitCode.CONFIGURATION, location, false);
+
+        assertTrue(why.endsWith(location + "/prod, " + location + "/test"), why);
     }
 
     /** How often etcd's tool has restored something. */

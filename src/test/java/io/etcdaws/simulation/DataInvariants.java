@@ -3,6 +3,9 @@ package io.etcdaws.simulation;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 record DataInvariants(Simulation world) {
     List<Invariant> all() {
         return List.of(
-                new NoWriteIsLost(), new ACopyNeverStarts(), new OnlyALostClusterIsReplaced(), new NeededDataStays());
+                new NoWriteIsLost(),
+                new ACopyNeverStarts(),
+                new OnlyALostClusterIsReplaced(),
+                new NeededDataStays(),
+                new ARestoreTakesTheNewestData());
     }
 
     /** A write that was acknowledged is in the log of every later leader, as long as a disk with it is left. */
@@ -149,6 +156,28 @@ record DataInvariants(Simulation world) {
             boolean before = commits.stream().anyMatch(at -> at <= taggedAt && at > taggedAt - MAX_AGE);
             if (!replace && gaveUpQuorum && before && commits.stream().anyMatch(at -> at > taggedAt + MAX_AGE)) {
                 throw violated("cluster " + cluster + " replaces one that served");
+            }
+        }
+    }
+
+    /** A restore never ends with older data than a running instance had, unless the operator named it. */
+    final class ARestoreTakesTheNewestData extends Invariant {
+        @Override
+        void choosesData(RestoreChoice choice) {
+            DataVersion chosen = choice.data().version();
+            Observation seen = choice.choice().seen();
+            for (SimulatedInstance machine : world.machines()) {
+                DataDisk disk = machine.data;
+                boolean newer = disk != null
+                        && disk.committed != null
+                        && chosen.cluster().equals(Optional.of(disk.cluster))
+                        && disk.committed.index() > chosen.revision();
+                // With --replace, the operator gives up the data of nodes that hang.
+                boolean givenUp = choice.choice().wish().replace()
+                        && seen.peers().get(machine.address) instanceof PeerState.Silent;
+                if (newer && machine.runs() && machine.inGroup && !choice.named() && !givenUp) {
+                    throw violated("the restore takes " + choice.data() + ", although " + machine + " has newer data");
+                }
             }
         }
     }

@@ -50,6 +50,9 @@ abstract class Invariant {
     /** The data of a machine is set aside. */
     void setsAside(SimulatedInstance machine) {}
 
+    /** A restore has chosen its data, and goes on with it. */
+    void choosesData(RestoreChoice choice) {}
+
     /** A restored cluster is about to start. */
     void restores(ClusterId cluster, boolean replace, long taggedAt) {}
 

@@ -104,20 +104,22 @@ final class RestoreCommand {
 
     private void begin(Observation seen) {
         DataDisk data = machine.data;
+        RestoreChoice choice = RestoreChoice.of(world, machine, replace, seen);
         Optional<Refuse> refusal = Restoring.mayBegin(seen, replace);
-        if (data != null && Restoring.isPlaced(data.cluster, machine.placed, seen)) {
+        if (data != null && Restoring.isPlaced(data.cluster, Optional.ofNullable(machine.placedAt), seen)) {
             observe(this::finish);
         } else if (machine.prepared != null && Restoring.mayResume(machine.prepared.cluster, seen)) {
             place();
         } else if (refusal.isPresent()) {
             end("is refused: " + refusal.get().reason().why());
-        } else if (machine.lockedBy != null || !(replace || Restoring.isLost(since, seen))) {
+        } else if (machine.lockedBy != null || !(replace || !choice.mayRecover() || Restoring.isLost(since, seen))) {
             later(POLL, () -> observe(this::begin));
         } else {
+            world.each(invariant -> invariant.choosesData(choice));
             machine.lockedByRestore = true;
             Restoring.presentTag(seen).ifPresent(this::write);
             machine.prepared = restored();
-            machine.placed = false;
+            machine.placedAt = null;
             later(TAKES, () -> observe(this::claim));
         }
     }
@@ -169,7 +171,7 @@ final class RestoreCommand {
             world.each(invariant -> invariant.restores(cluster(), replace, taggedAt));
             machine.data = machine.prepared;
             machine.prepared = null;
-            machine.placed = true;
+            machine.placedAt = seen.now();
             unlock();
             later(POLL, () -> observe(this::finish));
         } else if (start.kind() == Start.Kind.CANCELLED) {
@@ -204,7 +206,7 @@ final class RestoreCommand {
         DataDisk data = machine.data;
         if (data != null && Restoring.servesHere(data.cluster, seen)) {
             write(Restoring.tag(data.cluster, seen, false).served(data.cluster));
-            machine.placed = false;
+            machine.placedAt = null;
             end("is done");
         } else if (world.time.now() - startedAt > PATIENCE) {
             end("gives up: etcd does not serve");

@@ -10,6 +10,7 @@ import io.etcdaws.model.PeerUrl;
 import io.etcdaws.rules.membership.Announcements;
 import io.etcdaws.rules.membership.Announcements.Rebalance;
 import io.etcdaws.rules.membership.Announcements.SpotAction;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,8 @@ final class SimulatedInstance {
     DataDisk prepared;
 
     /** Whether an unfinished restore has put its data in place. */
-    boolean placed;
+    @Nullable
+    Instant placedAt;
 
     /** When etcd was last allowed to start, in milliseconds. */
     long allowedAt = VirtualTime.NEVER;

@@ -74,7 +74,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     private AwsClients aws() {
         if (aws == null) {
             Settings settings = new UnitEnvironment(downloads.environment()).awsSettings();
-            Logging.apply(Logging.quiet(settings.log()));
+            Logging.applyForCommand(settings.log());
             aws = session.aws(settings);
         }
         return aws;

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,14 +40,21 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
                 : ofOther < successors;
     }
 
-    /** The clusters of the snapshots, in order of preference for a restore: the present one comes first. */
-    public static List<ClusterId> newestFirst(Collection<SnapshotId> snapshots, Optional<ClusterTag> tag) {
-        return snapshots.stream()
-                .sorted(Comparator.<SnapshotId>comparingInt(id -> successors(Optional.of(id.cluster()), tag))
-                        .thenComparing(Comparator.comparing(SnapshotId::at).reversed()))
-                .map(SnapshotId::cluster)
-                .distinct()
-                .toList();
+    /** The cluster whose data a restore prefers: the present one, or else the one that came last. */
+    static Optional<ClusterId> newestCluster(Collection<DataVersion> versions, Optional<ClusterTag> tag) {
+        return versions.stream()
+                .min(Comparator.<DataVersion>comparingInt(it -> successors(it.cluster, tag))
+                        .thenComparing(Comparator.comparing(DataVersion::at).reversed()))
+                .flatMap(DataVersion::cluster);
+    }
+
+    boolean isOf(ClusterId id) {
+        return cluster.equals(Optional.of(id));
+    }
+
+    /** Whether the tag names its cluster, as the present one or as one that was replaced. */
+    boolean isKnownTo(Optional<ClusterTag> tag) {
+        return successors(cluster, tag) < Integer.MAX_VALUE;
     }
 
     private static int successors(Optional<ClusterId> cluster, Optional<ClusterTag> tag) {

@@ -23,6 +23,7 @@ import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
 import io.etcdaws.model.Sighting;
+import io.etcdaws.model.Transition;
 import io.etcdaws.rules.membership.Decision.Refuse;
 import io.etcdaws.rules.membership.Decision.Wait;
 import io.etcdaws.rules.membership.Decision.WriteTag;
@@ -35,13 +36,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/snapshots.md has the steps.
+ * One node restores a snapshot, and the old cluster never comes back beside the restored one. docs/restore.md has the steps.
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
  */
 public final class Restoring {
     /** During this time, a cluster without quorum may only be starting, or electing a leader. */
     public static final Duration RECOVERY = Duration.ofSeconds(15);
+
+    /** Time for an operator to log in again, and to repeat a command that was interrupted. */
+    private static final Duration TIME_TO_FINISH = Duration.ofMinutes(10);
 
     private Restoring() {}
 
@@ -149,7 +153,12 @@ public final class Restoring {
         Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
         boolean repeated =
                 underWay.filter(restore -> observation.isSelf(restore.on())).isPresent();
-        if (!observation.isExpected() && !repeated) {
+        // The hook keeps such an instance until its member is replaced, and it may have the only copy of the latest
+        // data.
+        boolean held = observation.waitsAt(Transition.TERMINATING)
+                && observation.dataDirectory().holdsData()
+                && observation.group().desiredCapacity() > 0;
+        if (!observation.isExpected() && !held && !repeated) {
             return Optional.of(refuse(
                     "run the command on an instance that is in service",
                     "this instance is leaving group " + observation.group().name() + ", or is not in it yet"));
@@ -293,13 +302,24 @@ public final class Restoring {
     }
 
     /**
-     * Whether an interrupted run has put that data in place. Another node may have completed the group's tag since.
+     * Whether an interrupted run has put that data in place, and the same command now finishes that run. Another node may have completed
+     * the group's tag since. Once the cluster has served for a while, the command means a new restore.
      *
-     * @param moved whether this node's disk shows that prepared data was moved
+     * @param placedAt when prepared data was moved, if this node's disk shows that
      */
-    public static boolean isPlaced(ClusterId own, boolean moved, Observation observation) {
-        boolean tagged = observation.tag().filter(tag -> tag.names(own)).isPresent();
-        return isUnderWayHere(own, observation) || (tagged && moved && servesHere(own, observation));
+    public static boolean isPlaced(ClusterId own, Optional<Instant> placedAt, Observation observation) {
+        if (!servesHere(own, observation) || placedAt.isEmpty()) {
+            return isUnderWayHere(own, observation);
+        }
+        return observation.tag().filter(tag -> tag.names(own)).isPresent()
+                && !observation.hasPassed(TIME_TO_FINISH, placedAt.get());
+    }
+
+    /** Whether the restored cluster has an alarm. It came with the snapshot, and would block the cluster forever. */
+    public static boolean hasOldAlarm(ClusterId restored, Observation observation) {
+        return observation.ownEtcd() instanceof PeerState.Serving here
+                && here.cluster().equals(restored)
+                && (here.database().corrupt() || here.database().noSpace());
     }
 
     /** Whether this node's etcd serves that cluster with quorum. */

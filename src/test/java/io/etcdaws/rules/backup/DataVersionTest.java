@@ -50,10 +50,8 @@ class DataVersionTest {
 
     @Test
     void snapshotsOfThePresentClusterComeFirst() {
-        SnapshotId lastOfOld = new SnapshotId(OLD, NOON.plus(Duration.ofMinutes(5)));
-        SnapshotId first = new SnapshotId(PRESENT, NOON);
-        SnapshotId second = new SnapshotId(PRESENT, NOON.plus(Duration.ofMinutes(30)));
-        assertEquals(List.of(PRESENT, OLD), DataVersion.newestFirst(List.of(first, lastOfOld, second), TAG));
-        assertEquals(List.of(OLD, PRESENT), DataVersion.newestFirst(List.of(first, lastOfOld), Optional.empty()));
+        List<DataVersion> versions = List.of(version(PRESENT, 1, 0), version(OLD, 9, 5));
+        assertEquals(Optional.of(PRESENT), DataVersion.newestCluster(versions, TAG));
+        assertEquals(Optional.of(OLD), DataVersion.newestCluster(versions, Optional.empty()));
     }
 }

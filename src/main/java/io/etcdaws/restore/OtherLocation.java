@@ -1,0 +1,88 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.snapshot.Catalog;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the data that a URL names: a file, a snapshot's id below its group, a group, or a location that holds one group. */
+record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> until) {
+    private static final String DATA = ".db.gz";
+
+    Source find() throws IOException, CommandFailed {
+        String text = url.toString().replaceFirst("/+$", "");
+        int slash = text.lastIndexOf('/');
+        boolean isBucket = url.getScheme().equals("s3") && slash < "s3://".length();
+        if (!isBucket) {
+            SnapshotStore parent = site.store(URI.create(text.substring(0, slash + 1)), seen);
+            String last = Objects.requireNonNull(
+                            URI.create("file:///" + text.substring(slash + 1)).getPath())
+                    .substring(1);
+            List<String> names = parent.list(last);
+            Optional<String> file =
+                    Stream.of(last, last + DATA).filter(names::contains).findFirst();
+            if (file.isPresent()) {
+                return file(parent, file.get());
+            }
+            Optional<Source> ofGroup =
+                    latest(parent, URLDecoder.decode(text.substring(slash + 1), StandardCharsets.UTF_8));
+            if (ofGroup.isPresent()) {
+                return ofGroup.get();
+            }
+        }
+        return inLocation(site.store(url, seen), text);
+    }
+
+    private Source file(SnapshotStore store, String name) throws CommandFailed {
+        if (until.isPresent()) {
+            throw new CommandFailed(ExitCode.CONFIGURATION, "--at cannot be used, because " + url + " is one snapshot");
+        }
+        return Source.file(url.toString(), seen.now(), () -> store.open(name));
+    }
+
+    private Source inLocation(SnapshotStore store, String text) throws IOException, CommandFailed {
+        List<String> groups = Snapshots.groups(store);
+        if (groups.size() > 1) {
+            List<String> urls = groups.stream()
+                    .map(it -> text + "/" + URLEncoder.encode(it, StandardCharsets.UTF_8))
+                    .toList();
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    url + " has snapshots of several groups. Name one of them: " + String.join(", ", urls));
+        }
+        Optional<Source> latest = groups.isEmpty() ? Optional.empty() : latest(store, groups.get(0));
+        return latest.orElseThrow(() -> new CommandFailed(
+                ExitCode.CONFIGURATION,
+                "there is no snapshot at " + url
+                        + until.map(time -> " from before " + time).orElse("")
+                        + ". Name a file, or the snapshot.location of the other group"));
+    }
+
+    private Optional<Source> latest(SnapshotStore store, String group) throws IOException {
+        Snapshots snapshots = Snapshots.of(store, group);
+        Catalog catalog = snapshots.catalog();
+        catalog.unreadable().forEach(it -> site.say("Skipping a snapshot, because etcd-aws " + it));
+        List<Source> sources = catalog.readable().stream()
+                .map(it -> Source.stored(it, snapshots))
+                .toList();
+        return DataChoice.latestOfAnotherGroup(
+                        sources.stream().map(Source::candidate).toList(), until)
+                .flatMap(chosen -> sources.stream()
+                        .filter(it -> it.candidate().equals(chosen))
+                        .findFirst())
+                .map(it -> new Source(it.candidate().ofGroup(group), it.size(), it.etcdVersion(), it.opener()));
+    }
+}

@@ -1,0 +1,165 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.model.Address;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Shell;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.membership.Decision;
+import io.etcdaws.rules.membership.Restoring;
+import io.etcdaws.snapshot.DamagedSnapshot;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.SnapshotFile;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Makes the plan of a new restore: finds the data, lets the rules choose, and tries it. Changes only its own workspace. */
+record Planner(
+        Site site, EtcdTool tool, RestoredData data, Workspace workspace, Policy policy, Restore.Request request) {
+    RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
+        Survey survey = new Survey(site, tool, data, workspace, seen);
+        boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
+        DataChoice.Wish wish = new DataChoice.Wish(
+                !request.isLatest(), request.until(), goesBack, request.replace(), request.acceptsLoss());
+        DataChoice choice = new DataChoice(wish, survey.known(), seen);
+        Source source = request.isLatest() ? latest(choice, survey) : named(survey, seen);
+        refuse(choice.objection(source.candidate()));
+        refuse(oldMembersOutside(source.candidate(), choice)
+                .map(it -> it.reason().why() + "; " + it.fix()));
+        Preparation.Prepared prepared = prepare(source, choice);
+        List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data(), prepared.finding()));
+        lines.addAll(survey.damaged());
+        lines.addAll(notes(prepared.data()));
+        lines.addAll(choice.warnings(prepared.data()));
+        return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
+    }
+
+    private static void refuse(Optional<String> why) throws CommandFailed {
+        if (why.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, why.get());
+        }
+    }
+
+    private Source latest(DataChoice choice, Survey survey) throws CommandFailed {
+        Optional<Candidate> latest = choice.latest();
+        if (latest.isPresent()) {
+            return survey.find(latest.get().name()).orElseThrow();
+        }
+        refuse(choice.whyNoneIsUsable());
+        String store = site.snapshots(choice.seen()).isEmpty()
+                ? "snapshot.location is not set. Set it, or name a file"
+                : "no such snapshot is in snapshot.location. Name a file, or the location of another group";
+        String damaged = survey.damaged().stream().map(it -> ". " + it).collect(Collectors.joining());
+        throw new CommandFailed(
+                ExitCode.CONFIGURATION, "there is no data to restore: no node has any, and " + store + damaged);
+    }
+
+    private Source named(Survey survey, Observation seen) throws CommandFailed, IOException {
+        String name = request.source();
+        if (name.equals("-")) {
+            return Source.file("standard input", seen.now(), site::standardInput);
+        }
+        if (request.location().isPresent()) {
+            return new OtherLocation(site, seen, request.location().get(), request.until()).find();
+        }
+        Optional<Source> found = survey.find(name);
+        if (found.isPresent()) {
+            refuse(found.get().candidate().whyOutOfReach());
+            return found.get();
+        }
+        Path file = Path.of(name).toAbsolutePath();
+        Optional<SnapshotId> id = SnapshotId.parse(name).filter(it -> !Files.exists(file));
+        if (id.isPresent()) {
+            return stored(id.get(), seen);
+        }
+        if (InstanceId.fromName(name).isPresent() && !Files.exists(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "no etcd with data answers on " + name + ". Start it there: systemctl start etcd");
+        }
+        requireReadable(file);
+        return Source.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    }
+
+    /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
+    private Source stored(SnapshotId id, Observation seen) throws IOException, CommandFailed {
+        Optional<Snapshots> snapshots = site.snapshots(seen);
+        Optional<Snapshot> found =
+                snapshots.isEmpty() ? Optional.empty() : snapshots.get().find(id);
+        return found.map(snapshot -> Source.stored(snapshot, snapshots.orElseThrow()))
+                .orElseThrow(() -> new CommandFailed(
+                        ExitCode.CONFIGURATION, "there is no snapshot " + id + "; see etcd-aws snapshot list"));
+    }
+
+    private static void requireReadable(Path file) throws CommandFailed {
+        if (Files.isDirectory(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
+                            + " For the snapshot.location of another group, name " + file.toUri());
+        }
+        if (!Files.isReadable(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION,
+                    "user " + System.getProperty("user.name") + " cannot read " + file
+                            + ". If the file exists, run: etcd-aws snapshot restore --yes - <"
+                            + Shell.quote(file.toString()));
+        }
+    }
+
+    private Optional<Decision.Refuse> oldMembersOutside(Candidate chosen, DataChoice choice) {
+        Map<Address, PeerState> answers = site.probe(choice.known().membersOf(chosen).stream()
+                .map(Candidate.KnownMember::address)
+                .collect(Collectors.toSet()));
+        return chosen.version().cluster().flatMap(old -> Restoring.mayReplace(old, answers, choice.seen()));
+    }
+
+    /** If the data cannot be used, the failure offers the next best. */
+    private Preparation.Prepared prepare(Source source, DataChoice choice) throws CommandFailed {
+        try {
+            return new Preparation(site, tool, workspace, policy)
+                    .prepare(
+                            source,
+                            choice.known().highestRevision(),
+                            choice.seen().self());
+        } catch (IOException e) {
+            String offer = choice.nextAfter(source.candidate())
+                    .map(next -> ". To restore " + next + " instead, run: " + choice.commandFor(next))
+                    .orElse("");
+            boolean wrongInput = source.candidate().kind() == Candidate.Kind.GIVEN
+                    && (e instanceof DamagedSnapshot || e instanceof SnapshotFile.Refused);
+            ExitCode code = wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(e);
+            throw new CommandFailed(code, e.getMessage() + ". Nothing was changed" + offer);
+        }
+    }
+
+    private List<String> notes(Candidate chosen) throws IOException {
+        List<String> lines = new ArrayList<>();
+        if (chosen.version().cluster().isEmpty()) {
+            lines.add("The file does not say which cluster it is from; check that it is the right one");
+        }
+        if (chosen.name().equals(data.presentDatabase().toString()) && !data.isInUse()) {
+            lines.add(
+                    "etcd does not run here. If it was killed, the last writes before that may be missing. To include them, let etcd"
+                            + " start first: systemctl start etcd");
+        }
+        if (!tool.raisesRevisions()) {
+            lines.add(
+                    "etcd's tool is older than 3.4.27 or 3.5.10, so clients that watch keys do not notice the restore: restart them after it");
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,110 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.model.Describe;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Shows that a long step goes on: with a bar in a terminal, and elsewhere with a line now and then. A short step shows nothing. */
+public final class Progress {
+    private static final Duration BAR_INTERVAL = Duration.ofMillis(500);
+    private static final Duration LINE_INTERVAL = Duration.ofSeconds(10);
+    private static final int BAR_WIDTH = 20;
+    private static final String CLEAR_LINE = "\r\u001b[K";
+
+    interface Step<E extends Exception> {
+        void run() throws IOException, E;
+    }
+
+    private final String label;
+    private final PrintStream output;
+    private final boolean terminal;
+    private final long startedAt = System.nanoTime();
+    private final Timer timer = new Timer("progress", true);
+    private final AtomicLong done = new AtomicLong();
+    private volatile OptionalLong total = OptionalLong.empty();
+    private boolean over;
+    private boolean drawn;
+
+    public Progress(String label, PrintStream output, boolean terminal) {
+        this.label = label;
+        this.output = output;
+        this.terminal = terminal;
+        long interval = (terminal ? BAR_INTERVAL : LINE_INTERVAL).toMillis();
+        timer.schedule(
+                new TimerTask() {
+                    @Override
+                    public void run() {
+                        show();
+                    }
+                },
+                interval,
+                interval);
+    }
+
+    <E extends Exception> void during(Step<E> step) throws IOException, E {
+        try {
+            step.run();
+        } finally {
+            end();
+        }
+    }
+
+    /** The step ends when the stream is closed. */
+    InputStream reading(InputStream stream, OptionalLong bytes) {
+        total = bytes;
+        return new FilterInputStream(stream) {
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                int count = in.read(into, from, length);
+                done.addAndGet(Math.max(0, count));
+                return count;
+            }
+
+            @Override
+            public void close() throws IOException {
+                end();
+                in.close();
+            }
+        };
+    }
+
+    synchronized void show() {
+        if (over) {
+            return;
+        }
+        String line = label + ": " + amount()
+                + Duration.ofNanos(System.nanoTime() - startedAt).toSeconds() + " s";
+        output.print(terminal ? CLEAR_LINE + bar() + line : line + "\n");
+        output.flush();
+        drawn = terminal;
+    }
+
+    private String amount() {
+        String of = total.isPresent() ? " of " + Describe.megabytes(total.getAsLong()) : "";
+        return done.get() == 0 ? "" : Describe.megabytes(done.get()) + of + ", ";
+    }
+
+    private String bar() {
+        if (total.isEmpty()) {
+            return "";
+        }
+        int filled = (int) Math.min(BAR_WIDTH, BAR_WIDTH * done.get() / Math.max(1, total.getAsLong()));
+        return "[" + "#".repeat(filled) + " ".repeat(BAR_WIDTH - filled) + "] ";
+    }
+
+    private synchronized void end() {
+        over = true;
+        timer.cancel();
+        if (drawn) {
+            output.print(CLEAR_LINE);
+            output.flush();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.HttpEtcdClient;
+import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.snapshot.Drill.Skipped;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+
+/** Starts the installed etcd with a restored data directory, where only this machine can reach it. That changes the directory. */
+public record ScratchEtcd(HttpEtcdClient client) {
+    private static final Duration TIME_TO_START = Duration.ofMinutes(5);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
+    /** The etcd of this node must not be killed for lack of memory. */
+    static void requireMemory(long size) throws IOException, Skipped {
+        long memory = availableMemory();
+        if (memory < size / 2 + SPARE_BYTES) {
+            throw new Skipped("only " + Describe.megabytes(memory) + " of memory are available, and "
+                    + Describe.megabytes(size / 2 + SPARE_BYTES) + " are needed");
+        }
+    }
+
+    /** Only Linux reports this; elsewhere, memory is not checked. */
+    private static long availableMemory() throws IOException {
+        Path information = Path.of("/proc/meminfo");
+        if (!Files.exists(information)) {
+            return Long.MAX_VALUE;
+        }
+        return Files.readAllLines(information).stream()
+                .filter(line -> line.startsWith("MemAvailable:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Fails unless etcd serves the data. It reads all keys before it does. */
+    public void serve(Path data) throws IOException, Skipped {
+        whileServing(data, etcd -> etcd);
+    }
+
+    KeysHash hash(Path data, long revision) throws IOException, Skipped {
+        return whileServing(data, etcd -> EtcdException.await(client.hash(etcd, revision)));
+    }
+
+    private <T> T whileServing(Path data, Function<Endpoint, T> question) throws IOException, Skipped {
+        Endpoint etcd = new Endpoint(Address.parse("127.0.0.1"), freeUrl(), freeUrl());
+        Path log = data.resolveSibling("log");
+        Process process = start(etcd, data, log);
+        try {
+            awaitServing(process, etcd, log);
+            return question.apply(etcd);
+        } finally {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    private static String freeUrl() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "http://127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+
+    private Process start(Endpoint etcd, Path data, Path log) throws IOException, Skipped {
+        Path program = EtcdTool.findProgram("etcd")
+                .orElseThrow(() -> new Skipped("etcd is neither on the PATH nor in /usr/local/bin"));
+        return EtcdTool.process(List.of(
+                        program.toString(),
+                        "--name=scratch",
+                        "--data-dir=" + data,
+                        "--listen-client-urls=" + etcd.clientUrl(),
+                        "--advertise-client-urls=" + etcd.clientUrl(),
+                        "--listen-peer-urls=" + etcd.peerUrl(),
+                        "--initial-advertise-peer-urls=" + etcd.peerUrl(),
+                        "--initial-cluster=scratch=" + etcd.peerUrl(),
+                        "--heartbeat-interval=20",
+                        "--election-timeout=200",
+                        "--logger=zap"))
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    private void awaitServing(Process process, Endpoint etcd, Path log) throws IOException {
+        Instant end = Instant.now().plus(TIME_TO_START);
+        while (!serves(etcd)) {
+            if (!process.isAlive() || Instant.now().isAfter(end)) {
+                String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+                throw new IOException("etcd does not start with the restored data: " + ToolOutput.reason(output));
+            }
+            pause();
+        }
+    }
+
+    /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */
+    private boolean serves(Endpoint etcd) {
+        return client.metrics(etcd)
+                .handle((metrics, failure) -> failure == null && metrics.hasLeader())
+                .toCompletableFuture()
+                .join();
+    }
+
+    private static void pause() throws IOException {
+        try {
+            Thread.sleep(POLL.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState.MemberWithData;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.Candidate.Kind;
+import io.etcdaws.rules.backup.DataVersion;
+import io.etcdaws.rules.backup.KnownData;
+import io.etcdaws.snapshot.Catalog;
+import io.etcdaws.snapshot.DamagedSnapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds all data of the group: in the store, on this node's disk, and on the other nodes. What is broken does not hide the rest. */
+final class Survey {
+    private static final String OWN = "this node's own data";
+
+    private final Site site;
+    private final EtcdTool tool;
+    private final RestoredData data;
+    private final Workspace workspace;
+    private final Observation seen;
+    private final List<Source> sources = new ArrayList<>();
+    private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
+    private final List<String> gaps = new ArrayList<>();
+    private final List<String> damaged = new ArrayList<>();
+
+    Survey(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen) throws IOException {
+        this.site = site;
+        this.tool = tool;
+        this.data = data;
+        this.workspace = workspace;
+        this.seen = seen;
+        addSnapshots();
+        List<Candidate> running = running(site, seen);
+        addOwnData(running.stream().filter(this::isOwn).findFirst());
+        running.stream().filter(it -> !isOwn(it)).forEach(member -> sources.add(streamed(member)));
+    }
+
+    KnownData known() {
+        return new KnownData(sources.stream().map(Source::candidate).toList(), unreadable, gaps);
+    }
+
+    /** For the operator: the databases on this node that cannot be used. */
+    List<String> damaged() {
+        return damaged;
+    }
+
+    /** By a snapshot's id, an instance's id, or the path of a database. */
+    Optional<Source> find(String name) {
+        String path = Path.of(name).toAbsolutePath().normalize().toString();
+        boolean isPresent = path.equals(data.presentDatabase().toString());
+        return sources.stream()
+                .filter(it ->
+                        List.of(name, path).contains(it.candidate().name()) || (isPresent && isOwn(it.candidate())))
+                .findFirst();
+    }
+
+    private boolean isOwn(Candidate member) {
+        return member.name().equals(seen.self().id().value());
+    }
+
+    private void addSnapshots() {
+        Optional<Snapshots> snapshots = site.snapshots(seen);
+        try {
+            if (snapshots.isPresent()) {
+                Catalog catalog = snapshots.get().catalog();
+                catalog.readable().forEach(snapshot -> sources.add(Source.stored(snapshot, snapshots.get())));
+                catalog.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
+            }
+        } catch (IOException e) {
+            gaps.add("cannot list the snapshots (" + e.getMessage() + ")");
+        }
+    }
+
+    /** The members of the group whose etcd reports its revision, also that of this node. */
+    static List<Candidate> running(Site site, Observation seen) {
+        Map<InstanceId, Address> nodes =
+                new LinkedHashMap<>(Map.of(seen.self().id(), seen.self().address()));
+        seen.otherInstances().forEach(other -> other.address().ifPresent(address -> nodes.put(other.id(), address)));
+        List<Candidate> running = new ArrayList<>();
+        nodes.forEach((id, address) -> {
+            if (seen.peers().get(address) instanceof MemberWithData member) {
+                site.revision(address)
+                        .ifPresent(revision -> running.add(Candidate.running(id, member, revision, seen)));
+            }
+        });
+        return running;
+    }
+
+    private Source streamed(Candidate member) {
+        Address address = isOwn(member)
+                ? seen.self().address()
+                : seen.group()
+                        .find(new InstanceId(member.name()))
+                        .flatMap(Instance::address)
+                        .orElseThrow();
+        return Source.of(member, () -> site.snapshotOf(address));
+    }
+
+    /** The present data, and the last that was set aside, for example by a restore that was interrupted. */
+    private void addOwnData(Optional<Candidate> running) throws IOException {
+        Path present = data.presentDatabase();
+        if (running.isPresent()) {
+            Candidate own = running.get();
+            // Without quorum nothing changes in the file, so a copy is whole.
+            sources.add(
+                    own.kind() == Kind.RUNNING_MEMBER
+                            ? streamed(own)
+                            : Source.of(own, () -> Files.newInputStream(present)));
+        } else if (Files.isRegularFile(present)) {
+            addDatabase(present, OWN, seen.dataDirectory().cluster());
+        }
+        for (Path old : data.oldDatabases()) {
+            if (addDatabase(old, "the data that was set aside in " + old, data.clusterOf(old))) {
+                return;
+            }
+        }
+    }
+
+    /** Returns whether it can be used. */
+    private boolean addDatabase(Path database, String description, Optional<ClusterId> cluster) {
+        try {
+            long revision = revisionOf(database);
+            DataVersion version = new DataVersion(
+                    cluster, revision, Files.getLastModifiedTime(database).toInstant());
+            // An etcd that has never served leaves a database without a revision.
+            if (revision > 0) {
+                Candidate candidate =
+                        new Candidate(database.toString(), description, Kind.DATABASE, version, List.of());
+                sources.add(Source.of(candidate, () -> Files.newInputStream(database)));
+            }
+            return revision > 0;
+        } catch (DamagedSnapshot e) {
+            damaged.add("Skipping a database, because " + e.getMessage());
+        } catch (IOException e) {
+            gaps.add("cannot examine " + database + " (" + e.getMessage() + ")");
+        }
+        return false;
+    }
+
+    /** etcd may start at any moment and lock its database, and the tool would then wait forever. */
+    private long revisionOf(Path database) throws IOException {
+        if (!database.equals(data.presentDatabase())) {
+            return tool.revision(database.toString(), database);
+        }
+        Path copy = workspace.copy(database);
+        try {
+            return tool.revision(database.toString(), copy);
+        } finally {
+            Files.delete(copy);
+        }
+    }
+}

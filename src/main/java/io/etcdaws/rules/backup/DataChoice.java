@@ -1,0 +1,217 @@
+package io.etcdaws.rules.backup;
+
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Shell;
+import io.etcdaws.rules.backup.Candidate.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which data a restore uses. It never takes older data in silence: it names all that is newer, and without a cluster that serves,
+ * {@code latest} refuses to lose any of it.
+ */
+public record DataChoice(Wish wish, KnownData known, Observation seen) {
+    public static final String ACCEPT_LOSS = "--accept-data-loss";
+
+    /**
+     * What the operator has asked for.
+     *
+     * @param named whether the operator has named the data, and not asked for the latest
+     * @param until the latest snapshot must not be newer than this
+     * @param goesBack whether a cluster that serves is replaced, see {@link #goesBack}
+     * @param replace whether {@code --replace} was given, which gives up the data of nodes that hang
+     */
+    public record Wish(boolean named, Optional<Instant> until, boolean goesBack, boolean replace, boolean acceptsLoss) {
+        /** Whether older data is what the operator wants. */
+        boolean isDeliberate() {
+            return named || until.isPresent() || goesBack;
+        }
+    }
+
+    /**
+     * Only on a cluster that serves does {@code --replace} mean to go back in time.
+     *
+     * @param wentBack whether an interrupted run of the same command did. That run may have stopped the cluster
+     */
+    public static boolean goesBack(boolean replace, boolean wentBack, Observation seen) {
+        boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
+        return replace && (ClusterFinder.find(seen).serves() || (wentBack && underWay));
+    }
+
+    /** The newest data that this node can get; only snapshots count if the operator wants to go back. */
+    public Optional<Candidate> latest() {
+        Optional<Candidate> latest = latestSnapshot();
+        for (Candidate live : known.candidates()) {
+            boolean usable = live.kind() == Kind.DATABASE || live.kind() == Kind.RUNNING_MEMBER;
+            if (usable && !wish.isDeliberate() && latest.stream().allMatch(best -> isNewer(live, best))) {
+                latest = Optional.of(live);
+            }
+        }
+        return latest;
+    }
+
+    private Optional<Candidate> latestSnapshot() {
+        return latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), wish.until(), seen.tag());
+    }
+
+    /** The tag of that group is not known. */
+    public static Optional<Candidate> latestOfAnotherGroup(List<Candidate> snapshots, Optional<Instant> until) {
+        return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SNAPSHOT), until, Optional.empty());
+    }
+
+    /** Of the newest cluster, the one with the latest changes, whatever the clocks said. */
+    private static Optional<Candidate> latestOf(
+            Stream<Candidate> all, Optional<Instant> until, Optional<ClusterTag> tag) {
+        List<Candidate> snapshots = all.filter(
+                        it -> until.filter(it.version().at()::isAfter).isEmpty())
+                .toList();
+        return DataVersion.newestCluster(
+                        snapshots.stream().map(Candidate::version).toList(), tag)
+                .flatMap(cluster ->
+                        highestOf(snapshots.stream().filter(it -> it.version().isOf(cluster))));
+    }
+
+    /** The state before a restore counts again only if that restore was cancelled, and its cluster was lost later. */
+    private boolean mayBeLatestSnapshot(Candidate data) {
+        boolean survived = seen.tag().stream()
+                .anyMatch(tag -> data.version().cluster().filter(tag::names).isPresent());
+        return data.kind() == Kind.SNAPSHOT || (data.kind() == Kind.BEFORE_RESTORE && survived && !wish.isDeliberate());
+    }
+
+    private static Optional<Candidate> highestOf(Stream<Candidate> data) {
+        return data.max(Comparator.comparingLong(it -> it.version().revision()));
+    }
+
+    private boolean isNewer(Candidate one, Candidate other) {
+        return one.version().isNewerThan(other.version(), seen.tag());
+    }
+
+    /** What the operator must know before this data is restored. */
+    public List<String> warnings(Candidate chosen) {
+        List<String> lines = new ArrayList<>();
+        known.unreadable().values().forEach(why -> lines.add("Skipping a snapshot, because etcd-aws " + why));
+        known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
+        newerThan(chosen).forEach(newer -> lines.add("Later changes that will be lost: " + newer));
+        List<Instance> unread = known.unreadInstances(chosen, seen);
+        if (!unread.isEmpty()) {
+            lines.add("Cannot read the revision of the data on " + ids(unread) + ", which may have later changes");
+        }
+        forgotten(chosen)
+                .ifPresent(old -> lines.add("An earlier cluster of this group has left a snapshot with more changes: "
+                        + old + ". To restore it instead, run: " + commandFor(old)));
+        return lines;
+    }
+
+    /** All that runs or lies on a disk, and the newest snapshot. */
+    private Stream<Candidate> newerThan(Candidate chosen) {
+        Stream<Candidate> live = known.candidates().stream().filter(it -> !it.isStored());
+        Stream<Candidate> stored = new DataChoice(new Wish(false, Optional.empty(), false, false, false), known, seen)
+                .latestSnapshot().stream();
+        return Stream.concat(live, stored).filter(it -> isNewer(it, chosen));
+    }
+
+    /** A group that was created again has a new tag, which does not know the cluster that had the data. */
+    private Optional<Candidate> forgotten(Candidate chosen) {
+        return highestOf(known.candidates().stream()
+                .filter(it -> it.kind() == Kind.SNAPSHOT && !wish.named())
+                .filter(it -> !it.version().cluster().equals(chosen.version().cluster()))
+                .filter(it -> !it.version().isKnownTo(seen.tag()))
+                .filter(it -> it.version().revision() > chosen.version().revision()));
+    }
+
+    /** Why this data must not be restored, with the way out; empty if it may. */
+    public Optional<String> objection(Candidate chosen) {
+        if (wish.named() || wish.acceptsLoss()) {
+            return Optional.empty();
+        }
+        Optional<String> why =
+                unreadableMayBeLater(chosen).or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
+        return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
+                + ", or run: " + commandFor(chosen));
+    }
+
+    /** If there is no {@link #latest} data: why that may not be the whole truth. */
+    public Optional<String> whyNoneIsUsable() {
+        return highestOf(known.candidates().stream()
+                        .filter(it -> it.kind() == Kind.OUT_OF_REACH && !wish.isDeliberate()))
+                .flatMap(Candidate::whyOutOfReach)
+                .or(() -> Stream.concat(known.gaps().stream(), known.unreadable().values().stream())
+                        .findFirst()
+                        .map(why -> "etcd-aws " + why + ", and has found no other data. Correct that, or name a file"));
+    }
+
+    private Optional<String> unreadableMayBeLater(Candidate chosen) {
+        return known.unreadable().entrySet().stream()
+                .filter(it -> wish.until().filter(it.getKey().at()::isAfter).isEmpty())
+                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), seen.tag()))
+                .map(it -> "snapshot " + it.getKey() + " may be the latest, but etcd-aws " + it.getValue())
+                .findFirst();
+    }
+
+    private Optional<String> loss(Candidate chosen) {
+        return highestOf(newerThan(chosen))
+                .flatMap(Candidate::whyOutOfReach)
+                .map(why -> "newer data exists, but " + why)
+                .or(() -> known.gaps().stream().findFirst().map(gap -> "newer data may exist, because etcd-aws " + gap))
+                .or(() -> possibleLoss(chosen));
+    }
+
+    /** Nodes that have given up their data for an earlier restore cannot start it any more. */
+    private Optional<String> possibleLoss(Candidate chosen) {
+        List<InstanceId> fenced = seen.tag()
+                .flatMap(ClusterTag::restore)
+                .map(ClusterTag.PendingRestore::fenced)
+                .orElse(List.of());
+        List<Instance> unread = known.unreadInstances(chosen, seen).stream()
+                .filter(instance -> !fenced.contains(instance.id()))
+                .filter(instance -> !wish.replace()
+                        || seen.etcdOn(instance).filter(PeerState::isQuiet).isPresent())
+                .toList();
+        return unread.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        ids(unread) + " may have newer data, but no etcd answers there. Start the instance and its etcd"
+                                + " (systemctl start etcd), or terminate it if its data is lost. Then run this command again");
+    }
+
+    /** Data that has got later changes since the plan was made, although the operator wants the latest. */
+    public Optional<Candidate> overtaking(Candidate chosen, Supplier<List<Candidate>> running) {
+        if (wish.isDeliberate()) {
+            return Optional.empty();
+        }
+        return running.get().stream()
+                .filter(now -> isNewer(now, chosen))
+                .filter(now -> known.candidates().stream()
+                        .noneMatch(shown -> shown.name().equals(now.name()) && !isNewer(now, shown)))
+                .findFirst();
+    }
+
+    /** The data to offer if the chosen one proves to be damaged. */
+    public Optional<Candidate> nextAfter(Candidate damaged) {
+        Wish next = new Wish(false, wish.until(), wish.goesBack(), wish.replace(), false);
+        List<Candidate> older = known.without(damaged).candidates().stream()
+                .filter(it -> !wish.named() || !isNewer(it, damaged))
+                .toList();
+        return new DataChoice(next, new KnownData(older, Map.of(), List.of()), seen).latest();
+    }
+
+    public String commandFor(Candidate data) {
+        return "etcd-aws snapshot restore " + Shell.quote(data.name()) + (wish.replace() ? " --replace" : "");
+    }
+
+    private static String ids(List<Instance> instances) {
+        return instances.stream().map(it -> it.id().value()).collect(Collectors.joining(", "));
+    }
+}

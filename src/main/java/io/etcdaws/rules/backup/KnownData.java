@@ -1,0 +1,86 @@
+package io.etcdaws.rules.backup;
+
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.InstanceState;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.SnapshotId;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * All data of the group that a restore has found, and what it could not read.
+ *
+ * @param candidates of equal ones, the first is preferred
+ * @param unreadable the snapshots whose description cannot be read, with the reason
+ * @param gaps why other data could not be examined, such as a bucket that does not answer
+ */
+public record KnownData(List<Candidate> candidates, Map<SnapshotId, String> unreadable, List<String> gaps) {
+    public KnownData {
+        candidates = List.copyOf(candidates);
+        unreadable = Collections.unmodifiableMap(new LinkedHashMap<>(unreadable));
+        gaps = List.copyOf(gaps);
+    }
+
+    public KnownData without(Candidate damaged) {
+        return new KnownData(
+                candidates.stream().filter(it -> !it.equals(damaged)).toList(), unreadable, gaps);
+    }
+
+    public long highestRevision() {
+        return candidates.stream()
+                .mapToLong(it -> it.version().revision())
+                .max()
+                .orElse(0);
+    }
+
+    /** The members of the cluster that this data belongs to, from its newest snapshot and from all that run. */
+    public List<Candidate.KnownMember> membersOf(Candidate data) {
+        List<Candidate> same = candidates.stream()
+                .filter(it -> it.version().cluster().isPresent()
+                        && it.version().cluster().equals(data.version().cluster()))
+                .toList();
+        Optional<Candidate> snapshot = same.stream()
+                .filter(Candidate::isStored)
+                .max(Comparator.comparingLong(it -> it.version().revision()));
+        return Stream.of(Stream.of(data), snapshot.stream(), same.stream().filter(it -> !it.isStored()))
+                .flatMap(Function.identity())
+                .flatMap(it -> it.members().stream())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * The other instances that may have data, and do not say which. One whose etcd does not run counts as new and empty if no known member
+     * list has it.
+     */
+    public List<Instance> unreadInstances(Candidate chosen, Observation seen) {
+        List<Candidate.KnownMember> members = membersOf(chosen);
+        return seen.otherInstances()
+                .filter(instance -> !instance.state().terminal())
+                .filter(instance -> candidates.stream()
+                        .noneMatch(it -> it.name().equals(instance.id().value())))
+                .filter(instance -> members.isEmpty()
+                        || members.stream().anyMatch(member -> member.isOn(instance))
+                        || mayRunEtcd(instance, seen))
+                .toList();
+    }
+
+    private static boolean mayRunEtcd(Instance instance, Observation seen) {
+        return instance.state() == InstanceState.RUNNING
+                && seen.etcdOn(instance).filter(state -> !state.isQuiet()).isPresent();
+    }
+
+    /** Whether any instance may still have data of the old cluster, so that it could come back. */
+    public boolean mayRecover(Candidate chosen, Observation seen) {
+        return !seen.dataDirectory().isEmpty()
+                || !seen.group().isQuiet(seen.peers())
+                || seen.group().expected().size() < seen.group().desiredInstances()
+                || !unreadInstances(chosen, seen).isEmpty();
+    }
+}

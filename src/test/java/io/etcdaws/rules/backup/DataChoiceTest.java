@@ -1,0 +1,230 @@
+package io.etcdaws.rules.backup;
+
+import static io.etcdaws.Samples.A;
+import static io.etcdaws.Samples.B;
+import static io.etcdaws.Samples.C;
+import static io.etcdaws.Samples.CLUSTER;
+import static io.etcdaws.Samples.T0;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Group;
+import io.etcdaws.model.Instance;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.rules.backup.Candidate.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The cluster had the members A, B and C. This node is A. Unless a test says otherwise, only the instances that it names exist. */
+class DataChoiceTest {
+    private static final List<Member> MEMBERS = List.of(A, B, C);
+    private static final PeerState STOPPED = new PeerState.NotServing();
+    private static final PeerState HANGS = new PeerState.Silent("timed out");
+
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final List<String> gaps = new ArrayList<>();
+    private final Map<Integer, PeerState> nodes = new TreeMap<>(Map.of(1, STOPPED));
+    private String tag = "c1";
+    private boolean replace;
+    private boolean acceptsLoss;
+
+    private Observation seen() {
+        List<Instance> instances =
+                nodes.keySet().stream().map(Samples::instance).toList();
+        Map<Address, PeerState> peers = new HashMap<>();
+        nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
+        Group group = new Group("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
+        return Samples.observation(T0, Samples.SELF, group, DataDirectory.EMPTY, peers);
+    }
+
+    private DataChoice choice() {
+        boolean goesBack = DataChoice.goesBack(replace, false, seen());
+        DataChoice.Wish wish = new DataChoice.Wish(false, Optional.empty(), goesBack, replace, acceptsLoss);
+        return new DataChoice(wish, new KnownData(candidates, Map.of(), gaps), seen());
+    }
+
+    private Candidate stored(Kind kind, long cluster, long revision) {
+        DataVersion version = new DataVersion(
+                Optional.of(new ClusterId(cluster)), revision, T0.minusSeconds(100 - candidates.size()));
+        List<Candidate.KnownMember> members =
+                MEMBERS.stream().map(Candidate.KnownMember::of).toList();
+        candidates.add(new Candidate("s" + revision, "s" + revision, kind, version, members));
+        return candidates.get(candidates.size() - 1);
+    }
+
+    private Candidate snapshot(long revision) {
+        return stored(Kind.SNAPSHOT, 0xc1, revision);
+    }
+
+    private Candidate running(int number, PeerState.MemberWithData state, long revision) {
+        nodes.put(number, state);
+        candidates.add(Candidate.running(Samples.instance(number).id(), state, revision, seen()));
+        return candidates.get(candidates.size() - 1);
+    }
+
+    private Candidate withoutQuorum(int number, long revision) {
+        return running(
+                number,
+                Samples.serving(CLUSTER, new MemberId(number), MEMBERS, Optional.empty(), false, false),
+                revision);
+    }
+
+    private void serving(long revision) {
+        for (int number = 1; number <= 3; number++) {
+            running(number, (PeerState.Serving) Samples.serving(number, A, B, C), revision);
+        }
+    }
+
+    private void assertRestores(Candidate expected) {
+        assertEquals(Optional.of(expected), choice().latest());
+        assertEquals(Optional.empty(), choice().objection(expected));
+    }
+
+    private void assertRefusesUntilTheLossIsAccepted(Candidate next, String why) {
+        assertEquals(Optional.of(next), choice().latest());
+        String objection = choice().objection(next).orElseThrow();
+        assertTrue(objection.contains(why), objection);
+        assertTrue(
+                objection.contains("add --accept-data-loss, or run: etcd-aws snapshot restore " + next.name()),
+                objection);
+        acceptsLoss = true;
+        assertRestores(next);
+    }
+
+    private String warnings(Candidate chosen) {
+        return String.join("\n", choice().warnings(chosen));
+    }
+
+    @Test
+    void replaceTakesTheNewestDataIfTheOtherNodesHang() {
+        snapshot(10);
+        Candidate own = withoutQuorum(1, 60);
+        nodes.putAll(Map.of(2, HANGS, 3, HANGS));
+        replace = true;
+
+        assertRestores(own);
+    }
+
+    @Test
+    void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
+        Candidate snapshot = snapshot(10);
+        serving(60);
+        replace = true;
+
+        assertRestores(snapshot);
+        assertTrue(warnings(snapshot).contains("Later changes that will be lost: this node's own data (revision 60"));
+    }
+
+    @Test
+    void aRunThatWentBackStillDoesAfterItHasStoppedTheCluster() {
+        tag = "replacing c2 on i-0000000a replaces c1";
+
+        assertTrue(DataChoice.goesBack(true, true, seen()));
+        assertFalse(DataChoice.goesBack(true, false, seen()));
+    }
+
+    @Test
+    void takesTheDataOfASurvivorOnAnotherNode() {
+        snapshot(10);
+        withoutQuorum(1, 59);
+
+        assertRestores(withoutQuorum(2, 60));
+    }
+
+    @Test
+    void prefersASnapshotToEqualData() {
+        Candidate snapshot = snapshot(60);
+        withoutQuorum(1, 60);
+
+        assertRestores(snapshot);
+    }
+
+    @Test
+    void refusesToLoseNewerDataThatItCannotFetch() {
+        Candidate snapshot = snapshot(10);
+        running(2, new PeerState.HoldsData(CLUSTER, MEMBERS, "3.5.0"), 60);
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "run the command on i-0000000b");
+    }
+
+    @Test
+    void refusesWhileTheEtcdOfAnOldMemberIsStopped() {
+        Candidate snapshot = snapshot(10);
+        nodes.put(2, STOPPED);
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "i-0000000b may have newer data");
+    }
+
+    @Test
+    void refusesWhileTheBucketIsDownAndOffersThisNodesData() {
+        gaps.add("cannot list the snapshots");
+
+        assertRefusesUntilTheLossIsAccepted(withoutQuorum(1, 60), "cannot list the snapshots");
+    }
+
+    @Test
+    void neitherWarnsNorWaitsIfAllOldInstancesAreGone() {
+        Candidate snapshot = snapshot(10);
+        nodes.putAll(Map.of(4, STOPPED, 5, STOPPED));
+
+        assertRestores(snapshot);
+        assertEquals("", warnings(snapshot));
+        assertFalse(choice().known().mayRecover(snapshot, seen()));
+
+        nodes.put(5, HANGS);
+        assertTrue(choice().known().mayRecover(snapshot, seen()));
+    }
+
+    @Test
+    void theStateBeforeARestoreIsNeverTheLatestOfALaterOne() {
+        Candidate wanted = snapshot(10);
+        stored(Kind.BEFORE_RESTORE, 0xc1, 60);
+        tag = "c2 replaces c1";
+        assertRestores(wanted);
+
+        tag = "c1";
+        serving(60);
+        replace = true;
+        assertRestores(wanted);
+    }
+
+    @Test
+    void theStateBeforeACancelledRestoreCountsIfItsClusterIsLost() {
+        snapshot(10);
+
+        assertRestores(stored(Kind.BEFORE_RESTORE, 0xc1, 60));
+    }
+
+    @Test
+    void namesTheSnapshotOfTheClusterBeforeTheGroupWasCreatedAgain() {
+        stored(Kind.SNAPSHOT, 0xc0, 500);
+        Candidate empty = snapshot(1);
+        serving(1);
+        replace = true;
+
+        assertTrue(warnings(empty).contains("run: etcd-aws snapshot restore s500 --replace"), warnings(empty));
+    }
+
+    @Test
+    void noticesChangesAfterThePlan() {
+        Candidate planned = withoutQuorum(1, 60);
+        DataChoice choice = choice();
+
+        assertEquals(Optional.empty(), choice.overtaking(planned, () -> List.of(planned)));
+        assertEquals(Optional.of(planned.at(61)), choice.overtaking(planned, () -> List.of(planned.at(61))));
+    }
+}
