@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,28 +68,32 @@ class SnapshotFaultsIT extends WholeProgramTest {
                 .with("AWS_SECRET_ACCESS_KEY", "lab");
     }
 
-    /** etcd commits each write by itself here, so that its database would grow as much in seconds as it does in a minute. */
+    /** The second data only fits into the pages of the first, which etcd cannot reuse while it streams a snapshot. */
     @Test
     void aSlowBucketDoesNotFillTheDatabase() {
-        LabGroup group =
-                groupOf(1, Etcd.CURRENT, "--quota-backend-bytes=" + 60 * MEGABYTE, "--backend-batch-interval=10ms");
+        LabGroup group = groupOf(1, Etcd.CURRENT, "--quota-backend-bytes=" + 50 * MEGABYTE);
         LabNode node = usingBucket(group.serving().node(0));
-        byte[] value = new byte[MEGABYTE];
-        for (int key = 0; key < 42; key++) {
-            new Random(key).nextBytes(value);
-            assertTrue(EtcdGateway.put(node, "large/" + key, value, TIME_TO_WRITE));
-        }
+        writeThirtyMegabytes(node);
 
         var save = node.start("snapshot", "save");
         Awaitility.await("the first part").until(requestHeld::isDone);
-        for (int write = 0; write < 1500; write++) {
-            assertTrue(EtcdGateway.put(node, "small", new byte[100], TIME_TO_WRITE), "write " + write + " was refused");
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
+        // Nothing shows from outside when the stream has waited its 5 seconds.
+        Awaitility.await().pollDelay(Duration.ofSeconds(9)).until(() -> true);
+        node.etcdctl("del", "--prefix", "large/").succeeded();
+        node.etcdctl("compaction", "--physical", "32").succeeded();
+        writeThirtyMegabytes(node);
         bucketGoesOn.complete(null);
 
         String saved = save.await(Duration.ofMinutes(1)).succeeded();
-        assertTrue(saved.contains("revision 43,"), saved);
+        assertTrue(saved.contains("revision 31,"), saved);
+    }
+
+    private static void writeThirtyMegabytes(LabNode node) {
+        byte[] value = new byte[MEGABYTE];
+        for (int key = 0; key < 30; key++) {
+            new Random(key).nextBytes(value);
+            assertTrue(EtcdGateway.put(node, "large/" + key, value, TIME_TO_WRITE), "write " + key + " was refused");
+        }
     }
 
     @Test
