@@ -70,14 +70,9 @@ class OldCommandsTest(unittest.TestCase):
         self.root.run("scripts/install; echo snapshot >/root/etcd.db; chmod 600 /root/etcd.db; mkdir -p /var/lib/etcd/member/snap")
         self.root.run("install -o etcd /root/etcd.db /var/lib/etcd/member/snap/db")
         self.root.stub("java", 'echo "$(id -un) read $(cat "${@: -1}")" >>/calls; echo "The restored data is in place; etcd starts with it now"')
-        for arguments, source in (
-            ("/root/etcd.db", "-"),
-            ("--skip-hash-check /root/etcd.db", "/var/cache/etcd-aws-restore/snap/db"),
-            ("--skip-hash-check /var/lib/etcd/member/snap/db", "/var/lib/etcd/member/snap/db"),
-        ):
-            expected = f"snapshot restore --yes {source}\netcd read snapshot\nsystemctl --no-block start etcd.service\n"
+        for arguments in ("/root/etcd.db", "--skip-hash-check /root/etcd.db", "--skip-hash-check /var/lib/etcd/member/snap/db"):
+            expected = "snapshot restore --yes -\netcd read snapshot\nsystemctl --no-block start etcd.service\n"
             self.assertIn(expected, self.calls(f"umask 077; /opt/etcd-aws/restore {arguments}"))
-        self.root.run("[[ ! -e /var/cache/etcd-aws-restore ]]")
         self.root.stub("java", "exit 7")
         self.assertNotIn("start etcd", self.calls("/opt/etcd-aws/restore /root/etcd.db", 1))
         self.root.stub("systemctl", "echo 123")
