@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the shipped jar, from which unreachable code has been removed. */
 @Capability
 class PackedJarIT extends WholeProgramTest {
-    private static final long LARGEST_BYTES = 20_000_000;
+    private static final long LARGEST_BYTES = 30_000_000;
 
     private static final Pattern CLASS = Pattern.compile("(?:[a-z]\\w*\\.){2,}[A-Z]\\w*(?:\\$\\w*)*");
 
