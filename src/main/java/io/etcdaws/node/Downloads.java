@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import software.amazon.awssdk.core.SdkSystemSetting;
 
 /**
  * Fetches a SOURCE: a file, an {@code https://} URL or {@code s3://BUCKET/KEY}.
@@ -21,6 +22,8 @@ import java.util.function.Supplier;
  * @param aws is only called for a bucket
  */
 public record Downloads(Programs programs, Map<String, String> environment, Supplier<AwsClients> aws) {
+    private static final String REGIONAL_ENDPOINT = SdkSystemSetting.AWS_S3_US_EAST_1_REGIONAL_ENDPOINT.property();
+
     /** An existing target keeps its mode. A source that does not exist may have a {@link NoSuchFileException} as the cause. */
     public void fetch(String source, Path target) throws IOException {
         try {
@@ -67,8 +70,15 @@ public record Downloads(Programs programs, Map<String, String> environment, Supp
                 .map(URI::create);
         AwsClients clients = aws.get();
         URI bucket = URI.create("s3://" + parts[0]);
+        // In us-east-1 the SDK would call the global endpoint, which a network may not allow. It has no option for one
+        // client.
+        Object before = System.getProperties().putIfAbsent(REGIONAL_ENDPOINT, "regional");
         try (S3Store store = new S3Store(clients.system(), clients.settings(), bucket, clients.region(), endpoint)) {
             copy(store.open(parts[1]), target);
+        } finally {
+            if (before == null) {
+                System.clearProperty(REGIONAL_ENDPOINT);
+            }
         }
     }
 
