@@ -1,7 +1,6 @@
 package io.etcdaws;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -23,6 +22,17 @@ class ProtocolsTest {
 
     private static final Pattern ACTOR = Pattern.compile("extends\\s+AbstractBehavior<");
     private static final Path SOURCES = Path.of("src/main/java");
+
+    /** The one group of messages that has a table of its own. */
+    private static final String OUTCOMES = "io.etcdaws.reconcile.ActionEnded";
+
+    @Test
+    void theEnactorHandlesTheOutcomeOfEveryAction() throws IOException, ClassNotFoundException {
+        String source = Files.readString(SOURCES.resolve("io/etcdaws/reconcile/Enactor.java"));
+        Stream<String> handled = HANDLER.matcher(source).results().map(handler -> handler.group(1));
+
+        assertEquals(messagesOf(Class.forName(OUTCOMES)), handled.collect(Collectors.toSet()));
+    }
 
     @Test
     void everyPermittedMessageHasAHandler() throws IOException, ClassNotFoundException {
@@ -54,10 +64,14 @@ class ProtocolsTest {
                 .filter(nested -> nested.getSimpleName().equals("Command"))
                 .findFirst()
                 .orElseThrow();
+        return messagesOf(protocol);
+    }
+
+    private static Set<String> messagesOf(Class<?> protocol) {
         assertTrue(protocol.isSealed(), "a protocol is sealed");
         Set<String> messages = new TreeSet<>();
         for (Class<?> message : protocol.getPermittedSubclasses()) {
-            assertFalse(message.isSealed(), "a protocol is flat");
+            assertTrue(!message.isSealed() || message.getName().equals(OUTCOMES), "a protocol is flat");
             messages.add(message.getSimpleName());
         }
         return messages;
