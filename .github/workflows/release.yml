@@ -1,4 +1,4 @@
-# Publishes a tag such as v1.2.3, after all tests. scripts/release builds the files.
+# Publishes a tag such as v1.2.3, after all tests. scripts/developer/release builds the files.
 name: Release
 
 on:
@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: scripts/release "$GITHUB_REF_NAME"
+      - run: scripts/developer/release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: release

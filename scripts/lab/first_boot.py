@@ -38,7 +38,7 @@ HOLD_LOCK = """#!/usr/bin/python3
 import fcntl, os, sys, time
 with open(sys.argv[1], "w") as lock:
     fcntl.lockf(lock, fcntl.LOCK_EX)
-    while not os.path.exists("/opt/etcd-aws/scripts/systemd/restore"):
+    while not os.path.exists("/opt/etcd-aws/scripts/node/restore"):
         time.sleep(0.1)
     time.sleep(10)
     print("installed while the lock was held:", os.path.exists("/usr/bin/etcd-aws"))

@@ -1,4 +1,4 @@
-"""Runs `deploy quickstart` from the archive that scripts/release makes."""
+"""Runs `deploy quickstart` from the archive that scripts/developer/release makes."""
 
 import json
 import os
@@ -36,7 +36,7 @@ class QuickstartTest(OperatorTest):
         write(sources / "CHANGELOG.md", "## [1.2.3]\nNews\n")
         write(sources / "bin/mvn", "#!/bin/sh\ntouch target/etcd-aws.jar target/bom.json\n", 0o755)
         write(sources / "scripts/package", '#!/bin/sh\ntouch "$2/etcd-aws_1.2.3_all.deb" "$2/etcd-aws-1.2.3.noarch.rpm"\n', 0o755)
-        run(sources / "scripts/release", "v1.2.3", PATH=f"{sources}/bin:{os.environ['PATH']}")
+        run(sources / "scripts/developer/release", "v1.2.3", PATH=f"{sources}/bin:{os.environ['PATH']}")
         run("sh", "-ec", "cd $0; grep deploy.tar.gz SHA256SUMS | sha256sum -c; tar -xzf *-deploy.tar.gz", sources / "target/release")
         cls.release = sources / "target/release/etcd-aws-1.2.3"
 
@@ -139,7 +139,7 @@ class PrerequisitesTest(OperatorTest):
         self.assertEqual(["GNU coreutils", "a region", "credentials that AWS accepts"], missing[-3:])
 
     def test_thePolicyAllowsEveryCallOfTheScriptsAndHasOnlyRealActions(self) -> None:
-        scripts = "".join(path.read_text() for path in (SCRIPTS / "deploy", SCRIPTS / "destroy", *SCRIPTS.glob("deploy.d/*")))
+        scripts = "".join(path.read_text() for path in (SCRIPTS / "deploy", SCRIPTS / "destroy", *SCRIPTS.glob("operator/deploy.d/*")))
         calls = set(re.findall(r"(?m)(?:^ *|[(!&|]+ ?|if |until )aws (?!s3 |sts |configure )(\w+) (?!wait )([a-z-]+)", scripts))
         self.assertIn(("ec2", "get-console-output"), calls)
         allowed = {(service, xform_name(name, "-")) for service, name in (action.split(":") for action in STATEMENT["Action"])}

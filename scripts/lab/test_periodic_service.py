@@ -101,7 +101,7 @@ class HealthyClusterTest(SharedClusterTest):
     def test_theSettingsForEtcd2AreValid(self) -> None:
         # etcd 2 is not available, so its unit is a stub. The machine's systemd does not read this directory.
         self.node.write("[Service]\nExecStart=/bin/true\n", "/root/units/etcd2.service")
-        self.node.write((SCRIPTS / "systemd/etcd2.service.d/etcd-aws.conf").read_text(), "/root/units/etcd2.service.d/etcd-aws.conf")
+        self.node.write((SCRIPTS / "node/etcd2.service.d/etcd-aws.conf").read_text(), "/root/units/etcd2.service.d/etcd-aws.conf")
         self.assertEqual("", self.node.run("systemd-analyze", "verify", "/root/units/etcd2.service"))
         self.node.run("rm", "-r", "/root/units")
 

@@ -29,7 +29,7 @@ class CloudWatchTest(DirectoryTest):
 
     def test_theMetricsOfADeadNodeArrive(self) -> None:
         nobody = {"ETCD_AWS_MANAGEMENT_ADDRESS": "127.84.0.9:9", "ETCD_LISTEN_METRICS_URLS": "http://127.84.0.9:9"}
-        self.assertEqual("", run(SCRIPTS / "systemd/etcd-aws-metrics", ETCD_AWS_GROUP_NAME="a b", **self.environment, **nobody))
+        self.assertEqual("", run(SCRIPTS / "node/etcd-aws-metrics", ETCD_AWS_GROUP_NAME="a b", **self.environment, **nobody))
         query = {"Namespace": "etcd-aws", "MetricName": "Ready", "Dimensions": [{"Name": "Group", "Value": "a b"}], "Statistics": ["Maximum"]}
         found = self.aws.client("cloudwatch", endpoint_url=self.url).get_metric_statistics(StartTime=time.time() - 600, EndTime=time.time() + 60, Period=900, **query)
         self.assertEqual([0], [point["Maximum"] for point in found["Datapoints"]])
@@ -42,7 +42,7 @@ class CloudWatchTest(DirectoryTest):
         write(self.directory / "journalctl", f"#!/bin/bash\n{journal(line)}\n", 0o755)
         unit = {"ETCD_AWS_AUDIT_LOG": stream["logGroupName"], "STATE_DIRECTORY": str(self.directory), "PATH": f"{self.directory}:/usr/bin:/bin"}
         for _ in range(2):
-            self.assertEqual("", run(SCRIPTS / "systemd/etcd-aws-audit", timeout=55, **self.environment, **unit))
+            self.assertEqual("", run(SCRIPTS / "node/etcd-aws-audit", timeout=55, **self.environment, **unit))
         self.assertEqual([line], [event["message"] for event in logs.get_log_events(**stream)["events"]])
 
 

@@ -22,7 +22,7 @@ from test_templates import SUM, Rendering, Template
 
 PUBLIC = (
     "package", "etcd-aws", "deploy", "destroy",
-    "systemd/aws-request",
+    "node/aws-request",
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
@@ -43,7 +43,7 @@ class HelpTest(unittest.TestCase):
 
 class UnitsTest(unittest.TestCase):
     def test_rootRunsNothingThatEtcdsUserCanChange(self) -> None:
-        units = {path.relative_to(SCRIPTS / "systemd"): path.read_text() for path in (SCRIPTS / "systemd").rglob("*.*") if path.is_file()}
+        units = {path.relative_to(SCRIPTS / "node"): path.read_text() for path in (SCRIPTS / "node").rglob("*.*") if path.is_file()}
         as_root = {str(name) for name, text in units.items() if "[Service]" in text and "\nUser=etcd\n" not in text}
         self.assertEqual({"etcd-gateway-restart.service", "etcd-aws-certificates.service", "etcd-aws-archive.service"}, as_root)
         self.assertNotRegex(units[Path("etcd-gateway-restart.service")], "Environment|/var/|/run/|/etc/")
@@ -148,7 +148,7 @@ class AwsRequestTest(unittest.TestCase):
             ("cloudformation", "-d", "Action=SignalResource", "--data-urlencode", "StackName=a b/*"),
             ("logs", *json_headers, "-d", '{"a": "ü"}'),
         ):
-            run(SCRIPTS / "systemd/aws-request", *arguments, AWS_ENDPOINT_URL=url, AWS_REGION="eu-west-1", **environment)
+            run(SCRIPTS / "node/aws-request", *arguments, AWS_ENDPOINT_URL=url, AWS_REGION="eu-west-1", **environment)
             method, path, headers, body = received[-1]
             credential, signed, signature = re.findall(r"=([^, ]+)", headers["authorization"])
             request = AWSRequest(method, url + path, data=body, headers={name: headers[name] for name in signed.split(";")})

@@ -49,7 +49,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
         this.machine = new Machine(Files.createDirectory(this.directory.resolve("root")), this);
         for (String unit :
                 List.of("etcd.service", "etcd.service.d/etcd-aws.conf", "etcd.service.d/etcd-aws-restrict.conf")) {
-            write("/opt/etcd-aws/systemd/" + unit, Files.readString(Path.of("scripts/systemd", unit)));
+            write("/opt/etcd-aws/systemd/" + unit, Files.readString(Path.of("scripts/node", unit)));
         }
         write("/bin/sh", program("amd", "sh"));
         write("/dev/console", "");
