@@ -65,6 +65,7 @@ class FirstBootTest(unittest.TestCase):
 
     def test_aVolumeWithAFileSystemIsKeptAndTheReasonOutlivesTheInstance(self) -> None:
         with self.account(BUNDLE) as account:
+            account.offer_java_to_apt()
             run("mkfs.ext4", "-q", "-L", "other", self.disk)
             self.assert_fails(account, account.launch(self.disk), "exactly one blank disk, but found 0")
             self.assertEqual("other\n", run("blkid", "-p", "-o", "value", "-s", "LABEL", self.disk))

@@ -66,8 +66,10 @@ class PackagesTest(NodeTest):
         root = self.node()
         root.stub("sleep", "")
         root.stub("apt-get", "echo no mirror >&2; exit 100")
+        root.stub("curl", "echo i-1")
         self.assertIn("no mirror\netcd-aws setup: cannot install", root.run(f"{self.WITHOUT_JAVA}; etcd-aws setup --signal etcd/Group", 1))
         self.assertIn("etcd-aws: setup failed: cannot install", root.read("/dev/console"))
+        self.assertIn("StackName=etcd -d LogicalResourceId=Group -d UniqueId=i-1 -d Status=FAILURE", root.read("/calls"))
         self.assertEqual("", root.run("ls /enabled"))
 
     def test_installWaitsForTheLockOfRpmButNotForOtherErrors(self) -> None:
