@@ -58,7 +58,10 @@ record Planner(
         if (latest.isPresent()) {
             return survey.find(latest.get().name()).orElseThrow();
         }
-        refuse(choice.whyNoneIsUsable());
+        Optional<String> unusable = choice.whyNoneIsUsable();
+        if (unusable.isPresent()) {
+            throw new CommandFailed(survey.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
+        }
         String store = site.snapshots(choice.seen()).isEmpty()
                 ? "snapshot.location is not set. Set it, or name a file"
                 : "no such snapshot is in snapshot.location. Name a file, or the location of another group";

@@ -45,8 +45,8 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy)
     private SnapshotFile fetch(Source source) throws IOException, CommandFailed {
         String name = source.candidate().description();
         workspace.requireRoom(name, source.size().orElse(0));
-        try (InputStream stream =
-                site.progress("Reading " + name).reading(source.opener().open(), source.size())) {
+        InputStream opened = source.opener().open();
+        try (InputStream stream = site.progress("Reading " + name).reading(opened, source.size())) {
             return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
         }
     }

@@ -36,6 +36,7 @@ final class Survey {
     private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
+    private Optional<IOException> storeFailure = Optional.empty();
 
     Survey(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen) throws IOException {
         this.site = site;
@@ -56,6 +57,10 @@ final class Survey {
     /** For the operator: the databases on this node that cannot be used. */
     List<String> damaged() {
         return damaged;
+    }
+
+    Optional<IOException> storeFailure() {
+        return storeFailure;
     }
 
     /** By a snapshot's id, an instance's id, or the path of a database. */
@@ -81,6 +86,7 @@ final class Survey {
                 catalog.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
             }
         } catch (IOException e) {
+            storeFailure = Optional.of(e);
             gaps.add("cannot list the snapshots (" + e.getMessage() + ")");
         }
     }

@@ -181,6 +181,14 @@ class BadDayRestoreIT extends WholeProgramTest {
         Awaitility.await()
                 .until(() -> !run.process().isAlive()
                         || Files.readString(run.stdout()).contains("Waiting for"));
+        // Its terminal hangs up.
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-c", "kill -HUP " + run.process().pid())
+                        .start()
+                        .onExit()
+                        .join()
+                        .exitValue());
         hanging.forEach(live::terminate);
 
         run.await(LabNode.LIMIT).succeeded();

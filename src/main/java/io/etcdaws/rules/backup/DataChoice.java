@@ -41,13 +41,15 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     }
 
     /**
-     * Only on a cluster that serves does {@code --replace} mean to go back in time.
+     * {@code --replace} means to go back in time only if the cluster serves, or if etcd has found that the data of a member is corrupt.
      *
      * @param wentBack whether an interrupted run of the same command did. That run may have stopped the cluster
      */
     public static boolean goesBack(boolean replace, boolean wentBack, Observation seen) {
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
-        return replace && (ClusterFinder.find(seen).serves() || (wentBack && underWay));
+        boolean corrupt = seen.peers(PeerState.Serving.class)
+                .anyMatch(member -> member.database().corrupt());
+        return replace && (ClusterFinder.find(seen).serves() || corrupt || (wentBack && underWay));
     }
 
     /** The newest data that this node can get; only snapshots count if the operator wants to go back. */

@@ -14,6 +14,7 @@ import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Database;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.Member;
@@ -127,6 +128,16 @@ class DataChoiceTest {
 
         assertRestores(snapshot);
         assertTrue(warnings(snapshot).contains("Later changes that will be lost: this node's own data (revision 60"));
+    }
+
+    @Test
+    void replaceTakesNoDataThatMayBeCorrupt() {
+        Candidate snapshot = snapshot(10);
+        PeerState.Serving own = Samples.serving(CLUSTER, A.id(), MEMBERS, Optional.of(A.id()), false, false);
+        running(1, own.at(10, new Database(1, 1, false, true)), 60);
+        replace = true;
+
+        assertRestores(snapshot);
     }
 
     @Test
