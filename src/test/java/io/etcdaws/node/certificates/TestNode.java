@@ -71,11 +71,12 @@ public final class TestNode {
         return machine.path(file.path());
     }
 
-    /** The content of all files. */
+    /** The content of all files but those of etcd, which change while it runs. */
     public Map<Path, String> files() throws IOException {
         Map<Path, String> all = new TreeMap<>();
         try (Stream<Path> files = Files.walk(machine.root())) {
-            for (Path file : files.toList()) {
+            Path data = machine.path("/var/lib/etcd");
+            for (Path file : files.filter(it -> !it.startsWith(data)).toList()) {
                 all.put(file, Files.isDirectory(file) ? "" : Files.readString(file));
             }
         }
