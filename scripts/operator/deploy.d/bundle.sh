@@ -37,7 +37,7 @@ bundle() { # FILE [OPTION VALUE]...
 # User data and runbooks of commit eee2aa00 run scripts/install from the bundle.
 add_install() {
     mkdir "$work/etcd-aws/scripts"
-    cp -RP "$root"/scripts/{install,setup,etcd-aws,endpoints,systemd,compatibility} "$work/etcd-aws/scripts/"
+    cp -RP "$root"/scripts/{install,setup,etcd-aws,endpoints,systemd,node,compatibility} "$work/etcd-aws/scripts/"
     cp "$root"/{LICENSE,NOTICE} "$work/etcd-aws/"
     (cd "$work/etcd-aws" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum) >"$work/bundle-sums"
     mv "$work/bundle-sums" "$work/etcd-aws/SHA256SUMS"

@@ -1,5 +1,7 @@
 package io.etcdaws.aws;
 
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+
 import io.etcdaws.aws.Connector.Route;
 import io.etcdaws.model.Address;
 import java.io.IOException;
@@ -81,9 +83,11 @@ final class PooledHttp {
         String origin = uri.getScheme() + "://" + uri.getRawAuthority();
         Route route = routeTo(request.getUri());
         HttpRequest sent = route.proxyReadsRequests() ? addressedToProxy(request, origin, route) : request;
+        // The answer to HEAD has no body, and its length is that of the whole object.
+        long limit = request.method().equals(HttpMethods.HEAD) ? Long.MAX_VALUE : maxBytes;
         // Without an executor, Java 17 starts a thread for each request on small machines.
         return http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log)
-                .thenComposeAsync(head -> readBody(head, maxBytes), system.executionContext())
+                .thenComposeAsync(head -> readBody(head, limit), system.executionContext())
                 .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
                 .toCompletableFuture()
                 // The timeout must not skip the step above: an unread body would block its connection.
@@ -129,7 +133,7 @@ final class PooledHttp {
         return response;
     }
 
-    private CompletionStage<Response> readBody(HttpResponse head, int maxBytes) {
+    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes) {
         return head.entity()
                 .toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
                 .thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());

@@ -77,8 +77,9 @@ class SnapshotFaultsIT extends WholeProgramTest {
 
         var save = node.start("snapshot", "save");
         Awaitility.await("the first part").until(requestHeld::isDone);
-        // Nothing shows from outside when the stream has waited its 5 seconds.
-        Awaitility.await().pollDelay(Duration.ofSeconds(9)).until(() -> true);
+        Awaitility.await("the end of etcd's stream")
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> Files.readString(node.directory().resolve("etcd.log")).contains("successfully sent database snapshot"));
         node.etcdctl("del", "--prefix", "large/").succeeded();
         node.etcdctl("compaction", "--physical", "32").succeeded();
         writeThirtyMegabytes(node);
