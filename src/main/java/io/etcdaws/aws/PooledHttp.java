@@ -1,7 +1,5 @@
 package io.etcdaws.aws;
 
-import org.apache.pekko.http.javadsl.model.HttpMethods;
-
 import io.etcdaws.aws.Connector.Route;
 import io.etcdaws.model.Address;
 import java.io.IOException;
@@ -19,6 +17,7 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.HttpsConnectionContext;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Uri;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,6 +51,14 @@ public final class CommandLineParser {
     /** Known also if its options are wrong. */
     public Command command() {
         return command;
+    }
+
+    /** Known also if other options are wrong. */
+    OutputFormat output() {
+        String words = " " + String.join(" ", arguments).toLowerCase(Locale.ROOT);
+        return words.contains(" --output json") || words.contains(" --output=json")
+                ? OutputFormat.JSON
+                : OutputFormat.TEXT;
     }
 
     public Invocation parse() throws Misuse {

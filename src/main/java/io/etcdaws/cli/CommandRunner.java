@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record CommandRunner(CommandTree commands, Map<String, String> environment, Terminal terminal) {
     public ExitCode run(String... arguments) {
         CommandLineParser parser = new CommandLineParser(commands, arguments);
-        OutputFormat format = OutputFormat.TEXT;
+        OutputFormat format = parser.output();
         try {
             Invocation invocation = parse(parser, arguments);
             format = invocation.output();

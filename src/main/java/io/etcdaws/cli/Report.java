@@ -2,6 +2,7 @@ package io.etcdaws.cli;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.management.Json;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public record Report(String text, JsonElement json, ExitCode exitCode, Optional<
     }
 
     public Report failing(IOException failure) {
-        return failing(ExitCode.of(failure), String.valueOf(failure.getMessage()));
+        return failing(ExitCode.of(failure), FileErrors.describe(failure));
     }
 
     Report ofDryRun() {

@@ -5,8 +5,8 @@ import io.etcdaws.cli.Change;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.node.reports.AuditSender;
-import io.etcdaws.node.reports.Failures;
 import io.etcdaws.node.reports.Journal;
 import io.etcdaws.node.reports.SharedFile;
 import io.etcdaws.node.reports.UnitEnvironment;
@@ -123,7 +123,7 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
     private static CommandFailed failed(SharedFile cursorFile, IOException failure) {
         return new CommandFailed(
                 ExitCode.FAILED,
-                "cannot send the audit lines: " + Failures.describe(failure)
+                "cannot send the audit lines: " + FileErrors.reason(failure)
                         + ". This user must be allowed to read the journal and to write " + cursorFile.path()
                         + ". If that file is damaged, delete it: all lines are then sent again");
     }

@@ -5,8 +5,8 @@ import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.files.LimitedFile;
-import io.etcdaws.node.reports.Failures;
 import io.etcdaws.node.reports.GroupAddresses;
 import io.etcdaws.node.reports.SharedFile;
 import io.etcdaws.reconcile.CommandFailed;
@@ -118,7 +118,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
                     .map(address -> new Endpoints.Host("http", address))
                     .toList();
         } catch (IOException e) {
-            throw failed("cannot read the group " + group + " with the AWS CLI: " + Failures.describe(e));
+            throw failed("cannot read the group " + group + " with the AWS CLI: " + FileErrors.reason(e));
         }
     }
 
@@ -129,7 +129,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         } catch (NoSuchFileException e) {
             throw failed("found no peers file at " + file + ". Has etcd-aws run here?");
         } catch (IOException e) {
-            throw failed("cannot read the peers file " + file + ": " + Failures.describe(e));
+            throw failed("cannot read the peers file " + file + ": " + FileErrors.reason(e));
         }
         for (String entry : members.skipped()) {
             session.terminal()
@@ -169,7 +169,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
             try {
                 file.replace(plan.text());
             } catch (IOException e) {
-                throw failed("cannot write " + file.path() + ": " + Failures.describe(e));
+                throw failed("cannot write " + file.path() + ": " + FileErrors.reason(e));
             }
         }
         return report(plan.target().isPresent() ? "" : plan.text(), plan);

@@ -1,10 +1,10 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Shell;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.DataChoice;
-import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -68,21 +68,25 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
                 ExitCode.CONFIGURATION,
                 "there is no snapshot at " + url
                         + until.map(time -> " from before " + time).orElse("")
-                        + ". Name a file, or the snapshot.location of the other group"));
+                        + ". Name a file, or the snapshot.location of the other group followed by /GROUP"));
     }
 
-    private Optional<Source> latest(SnapshotStore store, String group) throws IOException {
+    private Optional<Source> latest(SnapshotStore store, String group) throws IOException, CommandFailed {
         Snapshots snapshots = Snapshots.of(store, group);
-        Catalog catalog = snapshots.catalog();
-        catalog.unreadable().forEach(it -> site.say("Skipping a snapshot, because etcd-aws " + it));
-        List<Source> sources = catalog.readable().stream()
-                .map(it -> Source.stored(it, snapshots))
-                .toList();
-        return DataChoice.latestOfAnotherGroup(
-                        sources.stream().map(Source::candidate).toList(), until)
-                .flatMap(chosen -> sources.stream()
+        StoredSources stored = StoredSources.in(snapshots);
+        Optional<Source> latest = DataChoice.latestOfAnotherGroup(
+                        stored.readable().stream().map(Source::candidate).toList(), until)
+                .flatMap(chosen -> stored.readable().stream()
                         .filter(it -> it.candidate().equals(chosen))
-                        .findFirst())
-                .map(it -> new Source(it.candidate().ofGroup(group), it.size(), it.etcdVersion(), it.opener()));
+                        .findFirst());
+        Optional<String> doubt = latest.flatMap(
+                it -> DataChoice.unreadableMayBeLater(it.candidate(), stored.unreadable(), until, Optional.empty()));
+        if (doubt.isPresent()) {
+            String older =
+                    Shell.quote(snapshots + latest.orElseThrow().candidate().name());
+            throw new CommandFailed(
+                    ExitCode.REFUSED, doubt.get() + ". To restore older data, run: etcd-aws snapshot restore " + older);
+        }
+        return latest.map(it -> new Source(it.candidate().ofGroup(group), it.size(), it.etcdVersion(), it.opener()));
     }
 }

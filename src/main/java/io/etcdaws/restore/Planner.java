@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
@@ -20,7 +21,9 @@ import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,12 +65,24 @@ record Planner(
         if (unusable.isPresent()) {
             throw new CommandFailed(survey.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
         }
-        String store = site.snapshots(choice.seen()).isEmpty()
-                ? "snapshot.location is not set. Set it, or name a file"
-                : "no such snapshot is in snapshot.location. Name a file, or the location of another group";
+        Optional<Instant> oldest = survey.known().candidates().stream()
+                .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)
+                .map(it -> it.version().at())
+                .min(Comparator.naturalOrder());
+        if (oldest.isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION, "no snapshot is that old: the oldest is from " + oldest.get());
+        }
+        String store = site.snapshots(choice.seen())
+                .map(it ->
+                        it + " is empty or missing. Check that location, and that it is mounted if it is a directory")
+                .orElse("snapshot.location is not set. Set it, or name a file");
         String damaged = survey.damaged().stream().map(it -> ". " + it).collect(Collectors.joining());
         throw new CommandFailed(
-                ExitCode.CONFIGURATION, "there is no data to restore: no node has any, and " + store + damaged);
+                ExitCode.CONFIGURATION,
+                "there is no data to restore: "
+                        + (choice.wish().goesBack() || request.until().isPresent() ? "" : "no node has any, and ")
+                        + store + damaged);
     }
 
     private Source named(Survey survey, Observation seen) throws CommandFailed, IOException {
@@ -114,6 +129,10 @@ record Planner(
                     file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
                             + " For the snapshot.location of another group, name " + file.toUri());
         }
+        if (Files.notExists(file)) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION, "there is no file " + file + "; see also etcd-aws snapshot list");
+        }
         if (!Files.isReadable(file)) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
@@ -142,10 +161,15 @@ record Planner(
             String offer = choice.nextAfter(source.candidate())
                     .map(next -> ". To restore " + next + " instead, run: " + choice.commandFor(next))
                     .orElse("");
+            if (request.location().isPresent()
+                    && source.candidate().version().cluster().isPresent()) {
+                offer = ". To restore the snapshot before it, add --at "
+                        + source.candidate().version().at().minusSeconds(1);
+            }
             boolean wrongInput = source.candidate().kind() == Candidate.Kind.GIVEN
                     && (e instanceof DamagedSnapshot || e instanceof SnapshotFile.Refused);
             ExitCode code = wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(e);
-            throw new CommandFailed(code, e.getMessage() + ". Nothing was changed" + offer);
+            throw new CommandFailed(code, FileErrors.describe(e) + ". Nothing was changed" + offer);
         }
     }
 

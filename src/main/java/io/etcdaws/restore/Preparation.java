@@ -1,10 +1,12 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.RestoredRevision;
+import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -45,9 +47,13 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy)
     private SnapshotFile fetch(Source source) throws IOException, CommandFailed {
         String name = source.candidate().description();
         workspace.requireRoom(name, source.size().orElse(0));
-        InputStream opened = source.opener().open();
-        try (InputStream stream = site.progress("Reading " + name).reading(opened, source.size())) {
+        try (InputStream opened = source.opener().open();
+                InputStream stream = site.progress("Reading " + name).reading(opened, source.size())) {
             return SnapshotFile.unpack(name, stream, workspace.file("snapshot"), workspace.room());
+        } catch (DamagedSnapshot | SnapshotFile.Refused e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException("cannot fetch " + name + ": " + FileErrors.describe(e), e.getCause());
         }
     }
 

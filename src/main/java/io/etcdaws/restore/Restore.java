@@ -159,8 +159,15 @@ public final class Restore implements Closeable {
     /** Whether this command began the restore that is under way here. Only {@code --replace} may restore something else. */
     private boolean isSameRequest() throws CommandFailed, IOException {
         Optional<String> begun = data.begun();
-        if (begun.isEmpty() || begun.get().equals(request.data())) {
+        if (begun.isEmpty()
+                || (begun.get().equals(request.data()) && !data.isNewerThanRestore(Path.of(request.source())))) {
             return true;
+        }
+        if (!request.replace() && begun.get().equals(request.data())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    request.source()
+                            + " has changed since its restore was interrupted. Add --replace to restore its new content");
         }
         if (!request.replace()) {
             throw new CommandFailed(

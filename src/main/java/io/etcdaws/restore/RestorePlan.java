@@ -28,7 +28,8 @@ public sealed interface RestorePlan {
     record Finish(ClusterId cluster, boolean placed, Node self) implements RestorePlan {
         @Override
         public List<String> lines() {
-            return List.of("Finishing the interrupted restore. Its data stays as it is; nothing else is restored");
+            return List.of(
+                    "Finishing the interrupted restore with the data that it had read. To restore other data, run this command again afterwards, with --replace");
         }
     }
 }

@@ -104,6 +104,15 @@ final class RestoredData {
         return note(REQUEST);
     }
 
+    /** Whether a file was written after the restore that is under way began. */
+    boolean isNewerThanRestore(Path file) throws IOException {
+        return Files.isRegularFile(file)
+                && Files.getLastModifiedTime(file)
+                                .compareTo(Files.getLastModifiedTime(
+                                        directory.resolve(WORK).resolve(REQUEST)))
+                        > 0;
+    }
+
     private Optional<String> note(String name) throws IOException {
         Path note = directory.resolve(WORK).resolve(name);
         return Files.exists(note) ? Optional.of(LimitedFile.readText(note, 64 * LimitedFile.KIB)) : Optional.empty();

@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Instance;
@@ -11,7 +12,6 @@ import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.Candidate.Kind;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.backup.KnownData;
-import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -81,13 +81,13 @@ final class Survey {
         Optional<Snapshots> snapshots = site.snapshots(seen);
         try {
             if (snapshots.isPresent()) {
-                Catalog catalog = snapshots.get().catalog();
-                catalog.readable().forEach(snapshot -> sources.add(Source.stored(snapshot, snapshots.get())));
-                catalog.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
+                StoredSources stored = StoredSources.in(snapshots.get());
+                sources.addAll(stored.readable());
+                unreadable.putAll(stored.unreadable());
             }
         } catch (IOException e) {
             storeFailure = Optional.of(e);
-            gaps.add("cannot list the snapshots (" + e.getMessage() + ")");
+            gaps.add("cannot list the snapshots (" + FileErrors.describe(e) + ")");
         }
     }
 
@@ -152,7 +152,7 @@ final class Survey {
         } catch (DamagedSnapshot e) {
             damaged.add("Skipping a database, because " + e.getMessage());
         } catch (IOException e) {
-            gaps.add("cannot examine " + database + " (" + e.getMessage() + ")");
+            gaps.add("cannot examine " + database + " (" + FileErrors.describe(e) + ")");
         }
         return false;
     }

@@ -23,10 +23,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -99,6 +101,17 @@ public final class Snapshots {
             }
         }
         return new Catalog(readable, unreadable);
+    }
+
+    /** The snapshots that have a file with data, with or without a description, and the URL of that file. */
+    public Map<SnapshotId, String> dataFiles() throws IOException {
+        return ids(DATA::equals).collect(Collectors.toMap(id -> id, id -> store + "/" + prefix + id + DATA));
+    }
+
+    /** For messages: where the snapshots are. */
+    @Override
+    public String toString() {
+        return store + "/" + prefix;
     }
 
     /** The newest readable snapshot of a cluster. One from the future, of a node whose clock was ahead, must not hide all others. */

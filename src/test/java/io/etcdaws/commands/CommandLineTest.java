@@ -259,6 +259,12 @@ final class CommandLineTest {
     }
 
     @Test
+    void aWrongOptionIsAlsoReportedAsJson() {
+        assertEquals(ExitCode.CONFIGURATION, program.run("snapshot list --nope --output json"));
+        assertEquals(2, program.json().getAsJsonObject().get("exitCode").getAsInt());
+    }
+
+    @Test
     void exitsWithOneForABug() {
         Command broken = new Query() {
             @Override

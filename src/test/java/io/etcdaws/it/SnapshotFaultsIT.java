@@ -79,7 +79,8 @@ class SnapshotFaultsIT extends WholeProgramTest {
         Awaitility.await("the first part").until(requestHeld::isDone);
         Awaitility.await("the end of etcd's stream")
                 .atMost(Duration.ofSeconds(50))
-                .until(() -> Files.readString(node.directory().resolve("etcd.log")).contains("successfully sent database snapshot"));
+                .until(() -> Files.readString(node.directory().resolve("etcd.log"))
+                        .contains("successfully sent database snapshot"));
         node.etcdctl("del", "--prefix", "large/").succeeded();
         node.etcdctl("compaction", "--physical", "32").succeeded();
         writeThirtyMegabytes(node);

@@ -374,6 +374,49 @@ class RestoreTest {
         assertEquals("restored", inPlace());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "prod"})
+    void theNewestSnapshotIsNotSkippedInSilenceIfItsDescriptionIsLost(String group) throws Exception {
+        store(group, "c1/2026-01-01T000000Z", 8);
+        Path newest = directory.resolve("store/" + group + "/" + store(group, "c1/2026-01-02T000000Z", 9));
+        Files.delete(Path.of(newest + ".json"));
+        acceptsLoss = false;
+
+        String why = failure(
+                ExitCode.REFUSED, group.equals("etcd") ? "latest" : "file://" + directory + "/store/prod", false);
+
+        assertTrue(why.contains("To try its data, run: etcd-aws snapshot restore file://" + newest + ".db.gz"), why);
+        restore("file://" + newest + ".db.gz", false);
+        assertEquals("restored", inPlace());
+    }
+
+    @Test
+    void aFileThatHasChangedSinceAnInterruptionIsNotTakenForTheOldOne() throws Exception {
+        site.othersConfirm = false;
+        assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        Files.setLastModifiedTime(snapshot, FileTime.from(Instant.now().plusSeconds(5)));
+        site.othersConfirm = true;
+
+        CommandFailed refused = assertThrows(CommandFailed.class, () -> restore(snapshot.toString(), false));
+        assertTrue(String.valueOf(refused.getMessage()).contains("has changed since"), refused::toString);
+        replace = true;
+        restore(snapshot.toString(), false);
+
+        assertEquals(2, restored());
+    }
+
+    @Test
+    void aFileThatCannotBeReadIsNamedWithTheReason() throws IOException {
+        SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
+        Path file = directory.resolve("store/etcd/" + id + ".db.gz");
+        Files.delete(file);
+        Files.createDirectory(file);
+
+        String why = failure(ExitCode.PEERS_FILE, id.toString(), true);
+
+        assertTrue(why.startsWith("cannot fetch " + id + ": "), why);
+    }
+
     @Test
     void aLocationWithSeveralGroupsListsThem() throws IOException {
         store("prod", "c2/2026-01-01T000000Z", 8);

@@ -4,7 +4,7 @@ import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.cli.Misuse;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Session;
-import io.etcdaws.node.reports.Failures;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.SetupOptions;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public record SetupRun(Host host, SetupOptions options, boolean reports) {
         try {
             return step.take();
         } catch (FileSystemException e) {
-            throw reported(Host.failure("cannot use " + e.getFile() + ": " + Failures.describe(e)));
+            throw reported(Host.failure("cannot use " + e.getFile() + ": " + FileErrors.reason(e)));
         } catch (IOException | AwsFailure e) {
             throw reported(Host.failure(String.valueOf(e.getMessage())));
         } catch (CommandFailed | Misuse | RuntimeException e) {

@@ -7,6 +7,7 @@ import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Shell;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Candidate.Kind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,7 +106,14 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         List<String> lines = new ArrayList<>();
         known.unreadable().values().forEach(why -> lines.add("Skipping a snapshot, because etcd-aws " + why));
         known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
-        newerThan(chosen).forEach(newer -> lines.add("Later changes that will be lost: " + newer));
+        // Revisions cannot be compared with those of a file.
+        String lost = chosen.version().cluster().isPresent()
+                ? "Later changes that will be lost: "
+                : "Data that will be replaced: ";
+        newerThan(chosen).forEach(newer -> lines.add(lost + newer));
+        if (wish.goesBack() && newerThan(chosen).findAny().isEmpty()) {
+            lines.add("The cluster serves. Whatever it has that is not in this data will be lost");
+        }
         List<Instance> unread = known.unreadInstances(chosen, seen);
         if (!unread.isEmpty()) {
             lines.add("Cannot read the revision of the data on " + ids(unread) + ", which may have later changes");
@@ -138,8 +146,8 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         if (wish.named() || wish.acceptsLoss()) {
             return Optional.empty();
         }
-        Optional<String> why =
-                unreadableMayBeLater(chosen).or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
+        Optional<String> why = unreadableMayBeLater(chosen, known.unreadable(), wish.until(), seen.tag())
+                .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
         return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
                 + ", or run: " + commandFor(chosen));
     }
@@ -154,10 +162,12 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                         .map(why -> "etcd-aws " + why + ", and has found no other data. Correct that, or name a file"));
     }
 
-    private Optional<String> unreadableMayBeLater(Candidate chosen) {
-        return known.unreadable().entrySet().stream()
-                .filter(it -> wish.until().filter(it.getKey().at()::isAfter).isEmpty())
-                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), seen.tag()))
+    /** Why a snapshot that cannot be read may be later than the chosen data. */
+    public static Optional<String> unreadableMayBeLater(
+            Candidate chosen, Map<SnapshotId, String> unreadable, Optional<Instant> until, Optional<ClusterTag> tag) {
+        return unreadable.entrySet().stream()
+                .filter(it -> until.filter(it.getKey().at()::isAfter).isEmpty())
+                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), tag))
                 .map(it -> "snapshot " + it.getKey() + " may be the latest, but etcd-aws " + it.getValue())
                 .findFirst();
     }

@@ -1,16 +1,24 @@
-package io.etcdaws.node.reports;
+package io.etcdaws.files;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** Explains why a file or a program has failed. */
-public final class Failures {
-    private Failures() {}
+/** Says what went wrong with a file. Java's message for the two most common failures is only the path. */
+public final class FileErrors {
+    private FileErrors() {}
 
-    /** Java's message for the two most common failures is only the path. */
+    /** The file and the reason. */
     public static String describe(IOException failure) {
+        boolean bare = failure instanceof AccessDeniedException || failure instanceof NoSuchFileException;
+        return bare && ((FileSystemException) failure).getReason() == null
+                ? failure.getMessage() + ": " + reason(failure)
+                : String.valueOf(failure.getMessage());
+    }
+
+    /** Only the reason. */
+    public static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";
         }
