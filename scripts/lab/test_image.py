@@ -18,9 +18,8 @@ NOBODY = 65532
 MEMORY = "128m"
 # libjvm, six modules and Java's own class archive take 51 MB. An unneeded module such as java.desktop adds 15 MB.
 LARGEST_RUNTIME_MEGABYTES = 56
-# A class takes three to four times as much in the archive as in the jar, and the archive has no classes for S3, because a start does
-# not need them. If the ratio is smaller, the rehearsal has missed other classes.
-ARCHIVE_TO_JAR = (2.5, 4)
+# The archive has the classes that a start needs, and none for S3 or the commands. If it is smaller, the rehearsal has missed some.
+ARCHIVE_MEGABYTES = (45, 75)
 
 
 def podman(*arguments: str, code: int = 0) -> str:
@@ -121,8 +120,8 @@ class ImageTest(DirectoryTest):
         self.assertEqual({"java", "etcd-aws.jar", "classes.jsa", "Health.class"}, parts.keys())
         self.assertLess(whole - base - sum(parts.values()), 1e6)
         self.assertLess(parts["java"], LARGEST_RUNTIME_MEGABYTES * 1e6)
-        least, most = ARCHIVE_TO_JAR
-        self.assertTrue(least < parts["classes.jsa"] / parts["etcd-aws.jar"] < most, told)
+        least, most = ARCHIVE_MEGABYTES
+        self.assertTrue(least < parts["classes.jsa"] / 1e6 < most, told)
 
     def test_theHealthCheckSaysNoIfNothingListens(self) -> None:
         command = health_check()[1:]

@@ -165,8 +165,8 @@ class PermissionsTest(DirectoryTest):
             for action, command in steps.items():
                 with self.subTest(action):
                     if command == "prune":  # these are too old to be kept
-                        for day in range(1, 9):
-                            old = {"id": f"c1/2020-01-0{day}T000000Z", "takenAt": f"2020-01-0{day}T00:00:00Z", "revision": 1, "size": 0}
+                        for month in range(1, 9):
+                            old = {"id": f"c1/2020-0{month}-01T000000Z", "takenAt": f"2020-0{month}-01T00:00:00Z", "revision": 1, "size": 0}
                             old |= {"sha256": "", "etcdVersion": "3.5.16", "members": []}
                             s3.put_object("backups", f"etcd/{GROUP}/{old['id']}.json", json.dumps(old).encode())
                     self.enforce(without(allowed, action))
