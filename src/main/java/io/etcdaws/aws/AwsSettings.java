@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The settings for AWS and the instance metadata. {@code application.conf} explains them, and {@code cli} has checked them.
+ * The settings for AWS and the instance metadata. {@code application.conf} explains them, and {@code config} has checked them.
  *
  * @param proxyGroup the group of the members, if this machine is a proxy: its name or, with {@code byTag}, the
  *     value of one of its tags

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The settings for connections to etcd. {@code application.conf} explains them, and {@code cli} has checked them. */
+/** The settings for connections to etcd. {@code application.conf} explains them, and {@code config} has checked them. */
 public record EtcdSettings(
         String clientScheme,
         String peerScheme,

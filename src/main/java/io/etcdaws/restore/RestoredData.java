@@ -104,9 +104,10 @@ final class RestoredData {
         return note(REQUEST);
     }
 
-    /** Whether a file was written after the restore that is under way began. */
+    /** Whether a file was written after the restore that is under way began. The restore itself writes etcd's files. */
     boolean isNewerThanRestore(Path file) throws IOException {
         return Files.isRegularFile(file)
+                && !file.toAbsolutePath().normalize().startsWith(directory)
                 && Files.getLastModifiedTime(file)
                                 .compareTo(Files.getLastModifiedTime(
                                         directory.resolve(WORK).resolve(REQUEST)))
