@@ -9,10 +9,12 @@ from cluster import SecureCluster, unit_property
 from nodes import Machine
 
 STORE = "/var/backups/etcd"
+SECRET_VERSIONS = "aws secretsmanager list-secret-version-ids --query 'Versions[].VersionId' --secret-id"
 # Any other command runs with its first example.
 ARGUMENTS = {
     "": ["", "--once"],
     "setup": ["--again --metrics --etcd-set ETCD_SNAPSHOT_COUNT=1000 --restart-etcd 5m"],
+    "snapshot list": [""],
     "snapshot save": ["", "/var/tmp/copy.db"],
     "snapshot restore": ["latest --replace --yes"],
     "endpoints": ["--write /var/lib/etcd-aws/endpoints"],
@@ -52,8 +54,9 @@ def state(cluster: SecureCluster) -> dict[str, Any]:
     return {
         "disk and store": sorted(node.run("sh", "-c", files).splitlines()),
         "tag": cluster.tag(),
-        "secrets": [cluster.cloud.aws_cli(f"aws secretsmanager list-secret-version-ids --secret-id etcd/{name}") for name in ("authority", "client")],
-        "etcd": (unit_property(node, "etcd", "MainPID"), status["raftIndex"], status["dbSize"]),
+        "secrets": [cluster.cloud.aws_cli(f"{SECRET_VERSIONS} etcd/{name}") for name in ("authority", "client")],
+        "etcd": (unit_property(node, "etcd", "MainPID"), status["header"]["revision"], status["dbSize"]),
+        "users and roles": cluster.etcdctl(node, "auth", "status")["authRevision"],
     }
 
 
@@ -73,9 +76,10 @@ class DryRunTest(unittest.TestCase):
             for name in commands(node):
                 for arguments in ARGUMENTS.get(name) or [first_example(node, name)]:
                     line = f"{VARIABLES.get(name, '')} etcd-aws {name} {arguments} --dry-run --output json"
-                    told = json.loads(node.try_run("sh", "-c", f"{line} 2>/run/errors"))
-                    self.assertNotIn("error", told, line + "\n" + node.run("cat", "/run/errors"))
-                    if name == "snapshot prune":
-                        self.assertTrue(told["unneeded"])
+                    printed = node.try_run("sh", "-c", f"{line} 2>/run/errors")
+                    with self.subTest(line, printed=printed[:300], errors=node.run("cat", "/run/errors")):
+                        told = json.loads(printed)
+                        self.assertNotIn("error", told)
+                        self.assertTrue(name != "snapshot prune" or told["unneeded"])
 
             self.assertEqual(before, state(cluster))
