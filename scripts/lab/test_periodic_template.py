@@ -1,27 +1,32 @@
 """Runs the user data of etcd-peers.yaml on a machine that has only the operating system and Java."""
 
 import unittest
+from typing import Any
+
+from werkzeug import Request, Response
 
 from cluster import READY, SecureCluster, await_archive
 from machine_image import (
     BUNDLE,
-    ETCD_ARCHIVE,
     ETCD_OF_NEW_STACKS,
     QUICKER_FILE,
     ROOTFS,
     etcd_release,
 )
-from nodes import AWS_URL, new_volume, show_disk
+from nodes import AWS_ADDRESS, AWS_URL, Cloud, new_volume, show_disk
+from report_targets import SIGNALLED
+from server import service_of
 from support import sha256, wait_until
 from test_templates import PSEUDO, Rendering, Template
 
-# A curl stub for a new node. It serves S3 and Secrets Manager, and records CloudFormation calls. Other HTTPS requests fail.
+RECORDING_PORT = 4567
+
+# A curl stub for the user data of a new node. It serves S3, and records CloudFormation calls. Other HTTPS requests fail.
 CURL = """#!/bin/bash
 for url; do :; done
 case $url in
     https://bucket.s3.us-east-1.amazonaws.com/*) while [[ $1 != -o ]]; do shift; done; cp "/root/${url##*/}" "$2" ;;
     https://cloudformation.us-east-1.amazonaws.com/) echo "$*" >>/root/told ;;
-    https://secretsmanager.us-east-1.amazonaws.com/) exec /usr/bin/curl "${@:1:$#-1}" AWS_URL/ ;;
     https://*) exit 22 ;;
     *) exec /usr/bin/curl "$@" ;;
 esac
@@ -36,6 +41,20 @@ def user_data() -> str:
     return script.replace(PSEUDO["AuthoritySecret"], "etcd/authority").replace(PSEUDO["ClientSecret"], "etcd/client")
 
 
+def record_signals(cloud: Cloud) -> list[tuple[str, ...]]:
+    """Offers the same AWS on another port, where CloudFormation accepts signals."""
+    signals: list[tuple[str, ...]] = []
+
+    def answer(request: Request) -> Any:
+        if service_of(request) != "cloudformation":
+            return cloud.aws.call(request)
+        signals.append(tuple(request.form[name] for name in ("StackName", "UniqueId", "Status")))
+        return Response(SIGNALLED)
+
+    cloud.offer(answer, AWS_ADDRESS, RECORDING_PORT)
+    return signals
+
+
 class UserDataTest(unittest.TestCase):
     def test_aNodeFromTheTemplateReplacesATerminatingOne(self) -> None:
         # The template names a newer etcd, so the new node must save a snapshot.
@@ -47,12 +66,14 @@ class UserDataTest(unittest.TestCase):
             cloud.aws_cli(f"aws s3 mb s3://{PSEUDO['SnapshotBucket']}")
             cloud.disks = ROOTFS
             cloud.aws.ask(f"retire {leaving.instance}")
-            (fresh,) = cluster.add_nodes(1)  # its commands have no AWS_ENDPOINT_URL: the user data must use the default endpoints
+            (fresh,) = cluster.add_nodes(1)
+            signals = record_signals(cloud)
+            fresh.environment["AWS_ENDPOINT_URL"] = f"http://{AWS_ADDRESS}:{RECORDING_PORT}"  # test_cloud_init.py covers the default endpoints
             fresh.run(*show_disk(fresh.root, disk))
             # At its low priority, this unit would get no CPU while other tests run.
             fresh.write("[Service]\nNice=0\n", QUICKER_FILE.format("etcd-aws-archive"))
-            fresh.put(etcd_release(ETCD_OF_NEW_STACKS).archive, ETCD_ARCHIVE)
-            fresh.write(CURL.replace("AWS_URL", AWS_URL), "/usr/local/bin/curl", 0o755)
+            cloud.aws_cli(f"aws s3 mb s3://bucket; aws s3 cp {etcd_release(ETCD_OF_NEW_STACKS).archive} s3://bucket/etcd.tar.gz")
+            fresh.write(CURL, "/usr/local/bin/curl", 0o755)
             fresh.write(user_data(), "/root/user-data", 0o755)
             fresh.run("systemctl", "set-environment", "ETCD_AWS_RECONCILE_INTERVAL=2s")
 
@@ -61,13 +82,12 @@ class UserDataTest(unittest.TestCase):
             self.assertRegex(fresh.run("cat", "/root/told"), f"Status=FAILURE .*StackName=etcd.*UniqueId={fresh.instance}")
 
             fresh.put(BUNDLE, "/root/bundle.tar.gz")
-            fresh.run("rm", "/root/told")
             said = fresh.run("/root/user-data")
             self.assertEqual("[Time]\nNTP=169.254.169.123\n", fresh.run("cat", "/etc/systemd/timesyncd.conf.d/ec2.conf"))
             self.assertIn(f"making a file system on {disk}", said)
             self.assertEqual(f"{disk} ext4", fresh.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
             self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack update continues
-            self.assertRegex(fresh.run("cat", "/root/told"), f"StackName=etcd .*UniqueId={fresh.instance} .*Status=SUCCESS")
+            self.assertEqual([("etcd", fresh.instance, "SUCCESS")], signals)
             wait_until(lambda: "ok" in cluster.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), "the load balancer sees a healthy member")
             events = "aws logs get-log-events --log-stream-name audit --query 'events[].message' --output text"
             wait_until(lambda: f'"instance":"{fresh.instance}"' in cloud.aws_cli(f"{events} --log-group-name {PSEUDO['KeptLog']}"), "the audit lines are copied")
