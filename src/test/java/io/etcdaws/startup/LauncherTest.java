@@ -3,7 +3,6 @@ package io.etcdaws.startup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.etcdaws.config.EnvironmentFile;
 import io.etcdaws.config.TypedPath;
@@ -120,7 +119,7 @@ final class LauncherTest {
 
     @Test
     void withoutALocaleTheLauncherGivesJavaOneWithUtf8() throws Exception {
-        assumeTrue(Files.exists(Path.of("/usr/lib/locale/C.utf8")) || Files.exists(Path.of("/usr/lib/locale/C.UTF-8")));
+        assertTrue(Files.exists(Path.of("/usr/lib/locale/C.utf8")) || Files.exists(Path.of("/usr/lib/locale/C.UTF-8")));
         environment.put("LANG", "C");
         assertTrue(launch("", "--once").variables().contains("LC_ALL=C.UTF-8"));
     }
