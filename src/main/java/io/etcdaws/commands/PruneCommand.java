@@ -1,17 +1,16 @@
 package io.etcdaws.commands;
 
 import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,7 @@ import java.util.Optional;
 
 /** Deletes old snapshots. */
 final class PruneCommand implements Change<PruneCommand.Plan> {
-    record Plan(List<SnapshotId> unneeded, Catalog catalog, URI location, Observation seen) {}
+    record Plan(List<SnapshotId> unneeded, Catalog catalog, Snapshots snapshots) {}
 
     @Override
     public Usage usage() {
@@ -35,12 +34,11 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException {
-        URI location = session.cluster().snapshotLocation();
-        Observation seen = session.cluster().observe();
-        Snapshots snapshots = session.cluster().snapshots(location, seen);
+        ClusterAccess cluster = session.cluster();
+        Snapshots snapshots = cluster.snapshots(cluster.snapshotLocation(), cluster.observe());
         Instant now = snapshots.now();
         Catalog catalog = snapshots.catalog();
-        return new Plan(snapshots.unneeded(catalog, now), catalog, location, seen);
+        return new Plan(snapshots.unneeded(catalog, now), catalog, snapshots);
     }
 
     @Override
@@ -55,7 +53,7 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
         List<String> deleted = new ArrayList<>();
         Optional<IOException> problem = plan.catalog().problem();
         try {
-            session.cluster().snapshots(plan.location(), plan.seen()).delete(plan.unneeded(), id -> {
+            plan.snapshots().delete(plan.unneeded(), id -> {
                 deleted.add(id.toString());
                 session.say("deleted " + id);
             });

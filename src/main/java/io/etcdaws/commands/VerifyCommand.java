@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** Runs a drill. It changes the store, where it notes the result. */
 final class VerifyCommand implements Change<VerifyCommand.Plan> {
-    record Plan(Snapshot snapshot, URI location, Observation seen) {}
+    record Plan(Snapshot snapshot, Snapshots snapshots, Observation seen) {}
 
     @Override
     public Usage usage() {
@@ -41,7 +41,7 @@ final class VerifyCommand implements Change<VerifyCommand.Plan> {
         URI location = session.cluster().snapshotLocation();
         Observation seen = session.cluster().observe();
         Snapshots snapshots = session.cluster().snapshots(location, seen);
-        return new Plan(find(snapshots, session.invocation().argument()), location, seen);
+        return new Plan(find(snapshots, session.invocation().argument()), snapshots, seen);
     }
 
     /** The snapshot of that name, or the newest. */
@@ -67,7 +67,7 @@ final class VerifyCommand implements Change<VerifyCommand.Plan> {
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException, Drill.Skipped {
         ClusterAccess cluster = session.cluster();
         Drill drill = new LocalDrill(cluster.client(), cluster::endpoint);
-        String finding = cluster.snapshots(plan.location(), plan.seen()).drill(plan.snapshot(), drill, plan.seen());
+        String finding = plan.snapshots().drill(plan.snapshot(), drill, plan.seen());
         return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
     }
 }
