@@ -1,11 +1,8 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.EtcdException.Kind;
-import java.io.EOFException;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +59,8 @@ record SnapshotCall(Connections connections, String baseUrl) {
         return response.thenApply(answer -> {
             try {
                 requireSuccess(answer.getHeaders());
-                return new Blobs(bytes(answer), () -> connection.first().complete(Optional.empty()));
+                return new SnapshotStream(
+                        bytes(answer), () -> connection.first().complete(Optional.empty()));
             } catch (RuntimeException e) {
                 connection.first().complete(Optional.empty());
                 throw e;
@@ -105,103 +103,5 @@ record SnapshotCall(Connections connections, String baseUrl) {
                 .filter(header -> header.is(name))
                 .map(HttpHeader::value)
                 .findFirst();
-    }
-
-    /** The field {@code blob} of each message, joined. */
-    private static final class Blobs extends InputStream {
-        /** etcd sends 32 KB in each. */
-        private static final int LONGEST_MESSAGE = 4 * 1024 * 1024;
-
-        private static final int BLOB = 3;
-        private static final int NUMBER = 0;
-        private static final int BYTES = 2;
-        private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-
-        private final InputStream frames;
-        private final Runnable closeConnection;
-        private ByteBuffer blob = EMPTY;
-
-        /** For all messages, because a new array for each would keep the garbage collector busy. */
-        private byte[] message = new byte[64 * 1024];
-
-        Blobs(InputStream frames, Runnable closeConnection) {
-            this.frames = frames;
-            this.closeConnection = closeConnection;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] into, int from, int length) throws IOException {
-            while (!blob.hasRemaining()) {
-                int compressed = frames.read();
-                if (compressed < 0) {
-                    return -1;
-                }
-                blob = blobIn(bytes(bytes(Integer.BYTES).getInt()));
-            }
-            int count = Math.min(length, blob.remaining());
-            blob.get(into, from, count);
-            return count;
-        }
-
-        private ByteBuffer bytes(int count) throws IOException {
-            if (count < 0 || count > LONGEST_MESSAGE) {
-                throw notASnapshot();
-            }
-            if (count > message.length) {
-                message = new byte[count];
-            }
-            if (frames.readNBytes(message, 0, count) < count) {
-                throw new EOFException("the stream of the snapshot broke");
-            }
-            return ByteBuffer.wrap(message, 0, count);
-        }
-
-        private static IOException notASnapshot() {
-            return new IOException("the member did not send a valid etcd snapshot");
-        }
-
-        /** Reads a message of protocol buffers: each field begins with its number and its type. */
-        private static ByteBuffer blobIn(ByteBuffer message) throws IOException {
-            ByteBuffer found = EMPTY;
-            while (message.hasRemaining()) {
-                long field = number(message);
-                switch ((int) field & 7) {
-                    case NUMBER -> number(message);
-                    case BYTES -> {
-                        int length = (int) number(message);
-                        if (field >> 3 == BLOB) {
-                            found = message.slice(message.position(), length);
-                        }
-                        message.position(message.position() + length);
-                    }
-                    default -> throw notASnapshot();
-                }
-            }
-            return found;
-        }
-
-        private static long number(ByteBuffer message) {
-            long value = 0;
-            byte next;
-            int shift = 0;
-            do {
-                next = message.get();
-                value |= (long) (next & 0x7f) << shift;
-                shift += 7;
-            } while (next < 0);
-            return value;
-        }
-
-        @Override
-        public void close() throws IOException {
-            frames.close();
-            closeConnection.run();
-        }
     }
 }
