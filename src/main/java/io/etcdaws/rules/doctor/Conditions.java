@@ -3,6 +3,7 @@ package io.etcdaws.rules.doctor;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Condition.Kind;
@@ -117,7 +118,14 @@ public final class Conditions {
                 .toList();
         List<Member> gone = missing.stream().filter(this::isGone).toList();
         int voters = view.voters().size();
-        if (voters == 0) {
+        Optional<ClusterTag.PendingRestore> restore = observation.tag().flatMap(ClusterTag::restore);
+        if (restore.filter(it -> group.mayReturn(it.on())).isPresent()) {
+            add(
+                    Kind.NO_QUORUM,
+                    "cluster " + view.id() + " has no quorum, and a restore is under way on "
+                            + restore.get().on(),
+                    "let the restore finish. If it was interrupted, run the same command again there");
+        } else if (voters == 0) {
             add(
                     Kind.NO_QUORUM,
                     "cluster " + view.id() + " has no quorum, and no member that answers knows the others",
@@ -137,7 +145,8 @@ public final class Conditions {
                     missing.isEmpty()
                             ? "check that the members can reach each other on their peer port"
                             : "bring back " + names(missing)
-                                    + ": start etcd there (systemctl start etcd), or repair the network. Do not terminate any instance");
+                                    + ": start etcd there (systemctl start etcd), or repair the network."
+                                    + " Terminate an instance only if it cannot come back, because its data is lost with it");
         }
     }
 

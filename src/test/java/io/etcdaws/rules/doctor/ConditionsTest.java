@@ -135,6 +135,15 @@ class ConditionsTest {
     }
 
     @Test
+    void theFixForALostQuorumDoesNotContradictARestore() {
+        Scene scene = scene("a voter no-quorum", "b voter not-serving", "c voter not-serving");
+        has(Kind.NO_QUORUM, "1 of its 3 voters", "Terminate an instance only if it cannot come back", scene);
+
+        scene.tag("restoring c2 on i-0000000a replaces c1");
+        has(Kind.NO_QUORUM, "a restore is under way on i-0000000a", "let the restore finish", scene);
+    }
+
+    @Test
     void aLostQuorumIsReportedWithoutAMemberList() {
         Scene scene = Scene.of("a").nodes("a unasked", "b holds-data cluster c1");
         has(Kind.NO_QUORUM, "no member that answers knows the others", "start etcd", scene);
