@@ -83,6 +83,18 @@ class SetupCommandTest {
     }
 
     @Test
+    void onlyADirectoryForSnapshotsIsMadeWritableForTheService() throws IOException {
+        String dropIn = "/etc/systemd/system/etcd-aws.service.d/snapshots.conf";
+        setup.succeeds("--set ETCD_AWS_SNAPSHOT_LOCATION=s3://bucket/etcd");
+        assertFalse(Files.exists(host.machine.path(dropIn)));
+
+        setup.succeeds("--again --set ETCD_AWS_SNAPSHOT_LOCATION=file:///mnt/backups");
+
+        assertTrue(host.read(dropIn).endsWith("[Service]\nReadWritePaths=\"-/mnt/backups\"\n"), host.read(dropIn));
+        assertEquals(1, host.calls("systemctl daemon-reload").size(), host.calls::toString);
+    }
+
+    @Test
     void aFailedCheckComesBeforeEveryChange() throws IOException {
         String options = everything().replace(SIGNAL, "");
         host.write("/dev/used", "data");
