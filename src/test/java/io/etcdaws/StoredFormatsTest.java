@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -102,7 +103,7 @@ class StoredFormatsTest {
                         new SnapshotMember("i-00000001", "http://127.141.1.1:2380"),
                         new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
 
-        assertEquals(new Catalog(List.of(expected), List.of()), snapshots.catalog());
+        assertEquals(new Catalog(List.of(expected), List.of(), Map.of()), snapshots.catalog());
         assertEquals(Optional.of(expected.id()), snapshots.lastDrilled());
         // Reading to the end checks the data against both checksums.
         try (InputStream data = snapshots.open(expected)) {

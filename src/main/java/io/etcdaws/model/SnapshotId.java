@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 public record SnapshotId(ClusterId cluster, Instant at) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-    private static final Pattern FORM = Pattern.compile("([0-9a-f]{1,16})/([0-9T-]+Z)");
+    private static final String CLUSTER = "[0-9a-f]{1,16}";
+    private static final Pattern FORM = Pattern.compile("(" + CLUSTER + ")/([0-9T-]+Z)");
 
     public SnapshotId {
         at = at.truncatedTo(ChronoUnit.SECONDS);
@@ -38,6 +39,13 @@ public record SnapshotId(ClusterId cluster, Instant at) {
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
+    }
+
+    /** The cluster of the snapshots whose names begin with the first part of this path; empty if none can. */
+    public static Optional<ClusterId> clusterOf(String path) {
+        return Optional.of(path.split("/", 2)[0])
+                .filter(first -> first.matches(CLUSTER))
+                .map(ClusterId::parseHex);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.etcdaws.model.Shell;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.backup.KnownData;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -74,13 +75,19 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
     private Optional<Source> latest(SnapshotStore store, String group) throws IOException, CommandFailed {
         Snapshots snapshots = Snapshots.of(store, group);
         StoredSources stored = StoredSources.in(snapshots);
-        Optional<Source> latest = DataChoice.latestOfAnotherGroup(
-                        stored.readable().stream().map(Source::candidate).toList(), until)
+        KnownData known = stored.known();
+        Optional<Source> latest = DataChoice.latestOfAnotherGroup(known.candidates(), until)
                 .flatMap(chosen -> stored.readable().stream()
                         .filter(it -> it.candidate().equals(chosen))
                         .findFirst());
-        Optional<String> doubt = latest.flatMap(
-                it -> DataChoice.unreadableMayBeLater(it.candidate(), stored.unreadable(), until, Optional.empty()));
+        if (latest.isEmpty() && known.whyIncomplete().isPresent()) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "found no snapshot to restore at " + url + ", because etcd-aws "
+                            + known.whyIncomplete().get());
+        }
+        Optional<String> doubt =
+                latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until, Optional.empty()));
         if (doubt.isPresent()) {
             String older =
                     Shell.quote(snapshots + latest.orElseThrow().candidate().name());

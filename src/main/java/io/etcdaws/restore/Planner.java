@@ -2,6 +2,7 @@ package io.etcdaws.restore;
 
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.Group;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -104,12 +105,20 @@ record Planner(
             return stored(id.get(), seen);
         }
         if (InstanceId.fromName(name).isPresent() && !Files.exists(file)) {
-            throw new CommandFailed(
-                    ExitCode.CONFIGURATION,
-                    "no etcd with data answers on " + name + ". Start it there: systemctl start etcd");
+            throw new CommandFailed(ExitCode.CONFIGURATION, whyNoDataOn(new InstanceId(name), seen.group()));
         }
         requireReadable(file);
         return Source.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    }
+
+    private static String whyNoDataOn(InstanceId id, Group group) {
+        String other = ". To see the newest data that exists, run: etcd-aws snapshot restore latest --dry-run";
+        return group.find(id)
+                .map(instance -> instance.state().terminal()
+                        ? id + " is terminated" + other
+                        : "no etcd with data answers on " + id
+                                + ". Start it there, also if it hangs: systemctl restart etcd")
+                .orElse(id + " is not an instance of group " + group.name() + other);
     }
 
     /** A store may hand out a snapshot although it cannot list them. Otherwise this tells why it does not. */
@@ -122,7 +131,7 @@ record Planner(
                         ExitCode.CONFIGURATION, "there is no snapshot " + id + "; see etcd-aws snapshot list"));
     }
 
-    private static void requireReadable(Path file) throws CommandFailed {
+    private void requireReadable(Path file) throws CommandFailed {
         if (Files.isDirectory(file)) {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
@@ -137,7 +146,8 @@ record Planner(
             throw new CommandFailed(
                     ExitCode.CONFIGURATION,
                     "user " + System.getProperty("user.name") + " cannot read " + file
-                            + ". If the file exists, run: etcd-aws snapshot restore --yes - <"
+                            + ". If the file exists, run: etcd-aws snapshot restore --yes"
+                            + (request.replace() ? " --replace" : "") + " - <"
                             + Shell.quote(file.toString()));
         }
     }

@@ -354,7 +354,10 @@ public final class Restore implements Closeable {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
-            pause(began.plus(request.timeout()), "etcd does not serve the restored data; see its log");
+            pause(
+                    began.plus(request.timeout()),
+                    "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
+                            + " journalctl -u etcd. Then run this command again");
             seen = observe();
         }
         endOldAlarms(restored, seen);

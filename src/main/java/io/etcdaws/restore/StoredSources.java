@@ -1,11 +1,14 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.KnownData;
 import io.etcdaws.snapshot.Catalog;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,8 +17,9 @@ import java.util.TreeMap;
  * The snapshots of a group, as a restore sees them.
  *
  * @param unreadable those whose description is missing or cannot be read, with the reason. Their data may still be intact
+ * @param unlisted the clusters whose snapshots cannot be listed, with the reason
  */
-record StoredSources(List<Source> readable, Map<SnapshotId, String> unreadable) {
+record StoredSources(List<Source> readable, Map<SnapshotId, String> unreadable, Map<ClusterId, String> unlisted) {
     static StoredSources in(Snapshots snapshots) throws IOException {
         Map<SnapshotId, String> files = snapshots.dataFiles();
         Catalog catalog = snapshots.catalog();
@@ -25,10 +29,17 @@ record StoredSources(List<Source> readable, Map<SnapshotId, String> unreadable) 
         catalog.unreadable().forEach(it -> unreadable.put(it.id(), it.toString()));
         files.forEach((id, url) -> unreadable.computeIfPresent(
                 id, (same, why) -> why + ". To try its data, run: etcd-aws snapshot restore " + Shell.quote(url)));
+        Map<ClusterId, String> unlisted = new LinkedHashMap<>();
+        catalog.unlisted().forEach((cluster, failure) -> unlisted.put(cluster, String.valueOf(failure.getMessage())));
         return new StoredSources(
                 catalog.readable().stream()
                         .map(it -> Source.stored(it, snapshots))
                         .toList(),
-                unreadable);
+                unreadable,
+                unlisted);
+    }
+
+    KnownData known() {
+        return new KnownData(readable.stream().map(Source::candidate).toList(), unreadable, unlisted, List.of());
     }
 }

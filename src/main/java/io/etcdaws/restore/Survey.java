@@ -34,6 +34,7 @@ final class Survey {
     private final Observation seen;
     private final List<Source> sources = new ArrayList<>();
     private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
+    private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private Optional<IOException> storeFailure = Optional.empty();
@@ -51,7 +52,7 @@ final class Survey {
     }
 
     KnownData known() {
-        return new KnownData(sources.stream().map(Source::candidate).toList(), unreadable, gaps);
+        return new KnownData(sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps);
     }
 
     /** For the operator: the databases on this node that cannot be used. */
@@ -84,6 +85,7 @@ final class Survey {
                 StoredSources stored = StoredSources.in(snapshots.get());
                 sources.addAll(stored.readable());
                 unreadable.putAll(stored.unreadable());
+                unlisted.putAll(stored.unlisted());
             }
         } catch (IOException e) {
             storeFailure = Optional.of(e);

@@ -38,6 +38,13 @@ public record DirectoryStore(Path root) implements SnapshotStore {
 
     @Override
     public List<String> list(String prefix) throws IOException {
+        return list(prefix, (name, failure) -> {
+            throw failure;
+        });
+    }
+
+    @Override
+    public List<String> list(String prefix, Obstacle skipped) throws IOException {
         // Only the prefix's directory is read, so that nothing else in the location can be in the way.
         Path top = root.resolve(prefix.substring(0, prefix.lastIndexOf('/') + 1));
         List<String> names = new ArrayList<>();
@@ -55,7 +62,11 @@ public record DirectoryStore(Path root) implements SnapshotStore {
                 if (foreign || failure instanceof NoSuchFileException || failure instanceof FileSystemLoopException) {
                     return FileVisitResult.CONTINUE;
                 }
-                throw explain("read", failure);
+                if (file.equals(top)) {
+                    throw explain("read", failure);
+                }
+                skipped.met(root.relativize(file).toString(), explain("read", failure));
+                return FileVisitResult.CONTINUE;
             }
         });
         return names.stream()

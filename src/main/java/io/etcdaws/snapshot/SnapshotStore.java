@@ -15,6 +15,16 @@ public interface SnapshotStore extends AutoCloseable {
     /** The names of all files that begin with this prefix, sorted. */
     List<String> list(String prefix) throws IOException;
 
+    /** The same, but it goes on after a part that cannot be read. Only a directory has such parts. */
+    default List<String> list(String prefix, Obstacle skipped) throws IOException {
+        return list(prefix);
+    }
+
+    /** Is told about a directory or file that a listing cannot read. The listing goes on unless it throws. */
+    interface Obstacle {
+        void met(String name, IOException failure) throws IOException;
+    }
+
     /**
      * Opens a file.
      *

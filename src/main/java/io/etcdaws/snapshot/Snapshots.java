@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,26 +87,39 @@ public final class Snapshots {
 
     /** The names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
-        return ids(ending -> ending.equals(DESCRIPTION) || isUnknown(ending)).toList();
+        return ids(Snapshots::isSnapshot).toList();
+    }
+
+    private static boolean isSnapshot(String ending) {
+        return ending.equals(DESCRIPTION) || isUnknown(ending);
     }
 
     /** Reads all descriptions. */
     public Catalog catalog() throws IOException {
+        Map<ClusterId, IOException> unlisted = new LinkedHashMap<>();
+        List<String> names = store.list(
+                prefix,
+                (name, failure) -> SnapshotId.clusterOf(name.substring(prefix.length()))
+                        .ifPresent(cluster -> unlisted.putIfAbsent(cluster, failure)));
         List<Snapshot> readable = new ArrayList<>();
         List<Catalog.Unreadable> unreadable = new ArrayList<>();
-        for (SnapshotId id : list()) {
+        for (SnapshotId id : ids(names, Snapshots::isSnapshot).toList()) {
             try {
                 find(id).ifPresent(readable::add);
             } catch (IOException e) {
                 unreadable.add(new Catalog.Unreadable(id, e));
             }
         }
-        return new Catalog(readable, unreadable);
+        return new Catalog(readable, unreadable, unlisted);
     }
 
-    /** The snapshots that have a file with data, with or without a description, and the URL of that file. */
+    /**
+     * The snapshots that have a file with data, with or without a description, and the URL of that file. The {@link #catalog} names the
+     * clusters that are left out.
+     */
     public Map<SnapshotId, String> dataFiles() throws IOException {
-        return ids(DATA::equals).collect(Collectors.toMap(id -> id, id -> store + "/" + prefix + id + DATA));
+        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals)
+                .collect(Collectors.toMap(id -> id, id -> store + "/" + prefix + id + DATA));
     }
 
     /** For messages: where the snapshots are. */
@@ -139,7 +153,11 @@ public final class Snapshots {
 
     /** The snapshots that have a file with such an ending. */
     private Stream<SnapshotId> ids(Predicate<String> ending) throws IOException {
-        return store.list(prefix).stream()
+        return ids(store.list(prefix), ending);
+    }
+
+    private Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
+        return names.stream()
                 .map(name -> name.substring(prefix.length()).split("\\.", 2))
                 .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
                 .flatMap(parts -> SnapshotId.parse(parts[0]).stream())

@@ -59,6 +59,7 @@ final class FakeSite implements Site {
     boolean othersCancel;
     boolean mayTag = true;
     boolean etcdServes = true;
+    boolean unitRuns = true;
     boolean killedAfterTagging;
 
     FakeSite(Path data) {
@@ -97,10 +98,10 @@ final class FakeSite implements Site {
     }
 
     /** Only the restored data can start: the old cluster has no quorum. */
-    private static PeerState etcd(DataDirectory here) {
+    private PeerState etcd(DataDirectory here) {
         Optional<DataDirectory.Identity> restored =
                 here.identity().filter(own -> own.cluster().toString().equals(RESTORED));
-        return restored.isEmpty()
+        return restored.isEmpty() || !unitRuns
                 ? new PeerState.NotServing()
                 : Samples.serving(
                         restored.get().cluster(),

@@ -428,6 +428,57 @@ class RestoreTest {
         assertTrue(why.endsWith(location + "/prod, " + location + "/test"), why);
     }
 
+    @Test
+    void aDirectoryThatCannotBeReadBlocksLatestOnlyIfItsClusterMayBeLater() throws Exception {
+        SnapshotId id = store("etcd", "c1/2026-01-02T000000Z", 9);
+        // Permissions would not stop root, but a path that is too long does.
+        Path deep = Path.of(("d".repeat(250) + "/").repeat(10));
+        Path inner = Files.createDirectories(directory.resolve("store/etcd/c9").resolve(deep))
+                .resolve("inner");
+        Files.createDirectories(directory.resolve("inner").resolve(deep));
+        Files.move(directory.resolve("inner"), inner);
+        try {
+            restore("latest", true);
+            assertTrue(site.said.contains("Data to restore: " + id), site.said);
+            assertTrue(
+                    site.said.contains("Skipping the snapshots of cluster c9, because etcd-aws cannot read"),
+                    site.said);
+            assertTrue(site.snapshots.orElseThrow().catalog().problem().isPresent());
+
+            assertRefused("cluster c9 may have the latest snapshot", "file://" + directory + "/store/etcd");
+            site.tag = "c9 replaces c1";
+            acceptsLoss = false;
+            assertRefused("cluster c9 may have the latest snapshot", "latest");
+        } finally {
+            Files.move(inner, directory.resolve("inner"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "i-0000000b, no etcd with data answers on i-0000000b. Start it there",
+        "i-0000000f, i-0000000f is not an instance of group etcd"
+    })
+    void onlyAnInstanceOfTheGroupIsToBeStarted(String instance, String said) throws IOException {
+        String why = failure(ExitCode.CONFIGURATION, instance, true);
+
+        assertTrue(why.startsWith(said), why);
+    }
+
+    @Test
+    void ifTheUnitOfEtcdIsStoppedTheTimeoutSaysToStartItAndToRunTheCommandAgain() throws Exception {
+        site.unitRuns = false;
+
+        CommandFailed failed = assertThrows(CommandFailed.class, () -> restore("latest", false));
+
+        assertEquals(ExitCode.TIMED_OUT, failed.exitCode());
+        assertTrue(String.valueOf(failed.getMessage()).contains("systemctl start etcd"), failed::toString);
+        site.unitRuns = true;
+        restore("latest", false);
+        assertTrue(site.tag.startsWith(FakeSite.RESTORED + " replaces "), site.tag);
+        assertEquals(1, restored());
+    }
+
     /** How often etcd's tool has restored something. */
     private int restored() throws IOException {
         Path commands = directory.resolve("restored");

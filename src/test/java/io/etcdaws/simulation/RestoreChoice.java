@@ -37,7 +37,7 @@ record RestoreChoice(Candidate data, DataChoice choice, boolean named) {
         }
         DataChoice.Wish wish =
                 new DataChoice.Wish(false, Optional.empty(), DataChoice.goesBack(replace, false, seen), replace, false);
-        DataChoice choice = new DataChoice(wish, new KnownData(candidates, Map.of(), List.of()), seen);
+        DataChoice choice = new DataChoice(wish, new KnownData(candidates, Map.of(), Map.of(), List.of()), seen);
         Candidate file = new Candidate(
                 "file", "file", Kind.GIVEN, new DataVersion(Optional.empty(), 1, Instant.EPOCH), List.of());
         return choice.latest()

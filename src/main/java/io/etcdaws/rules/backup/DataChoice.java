@@ -7,7 +7,6 @@ import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Shell;
-import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Candidate.Kind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -105,6 +104,9 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     public List<String> warnings(Candidate chosen) {
         List<String> lines = new ArrayList<>();
         known.unreadable().values().forEach(why -> lines.add("Skipping a snapshot, because etcd-aws " + why));
+        known.unlisted()
+                .forEach((id, why) ->
+                        lines.add("Skipping the snapshots of cluster " + id + ", because etcd-aws " + why));
         known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
         // Revisions cannot be compared with those of a file.
         String lost = chosen.version().cluster().isPresent()
@@ -146,7 +148,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         if (wish.named() || wish.acceptsLoss()) {
             return Optional.empty();
         }
-        Optional<String> why = unreadableMayBeLater(chosen, known.unreadable(), wish.until(), seen.tag())
+        Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until(), seen.tag())
                 .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
         return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
                 + ", or run: " + commandFor(chosen));
@@ -157,19 +159,8 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         return highestOf(known.candidates().stream()
                         .filter(it -> it.kind() == Kind.OUT_OF_REACH && !wish.isDeliberate()))
                 .flatMap(Candidate::whyOutOfReach)
-                .or(() -> Stream.concat(known.gaps().stream(), known.unreadable().values().stream())
-                        .findFirst()
-                        .map(why -> "etcd-aws " + why + ", and has found no other data. Correct that, or name a file"));
-    }
-
-    /** Why a snapshot that cannot be read may be later than the chosen data. */
-    public static Optional<String> unreadableMayBeLater(
-            Candidate chosen, Map<SnapshotId, String> unreadable, Optional<Instant> until, Optional<ClusterTag> tag) {
-        return unreadable.entrySet().stream()
-                .filter(it -> until.filter(it.getKey().at()::isAfter).isEmpty())
-                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), tag))
-                .map(it -> "snapshot " + it.getKey() + " may be the latest, but etcd-aws " + it.getValue())
-                .findFirst();
+                .or(() -> known.whyIncomplete()
+                        .map(why -> "found no data to restore. Name a file, or correct this: etcd-aws " + why));
     }
 
     private Optional<String> loss(Candidate chosen) {
@@ -216,7 +207,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         List<Candidate> older = known.without(damaged).candidates().stream()
                 .filter(it -> !wish.named() || !isNewer(it, damaged))
                 .toList();
-        return new DataChoice(next, new KnownData(older, Map.of(), List.of()), seen).latest();
+        return new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen).latest();
     }
 
     public String commandFor(Candidate data) {

@@ -40,6 +40,11 @@ public record DataVersion(Optional<ClusterId> cluster, long revision, Instant at
                 : ofOther < successors;
     }
 
+    /** Whether the snapshots of a cluster may hold later changes, if nothing is known about them. */
+    boolean mayBeOlderThan(ClusterId unlisted, Optional<ClusterTag> tag) {
+        return successors(Optional.of(unlisted), tag) <= successors(cluster, tag);
+    }
+
     /** The cluster whose data a restore prefers: the present one, or else the one that came last. */
     static Optional<ClusterId> newestCluster(Collection<DataVersion> versions, Optional<ClusterTag> tag) {
         return versions.stream()

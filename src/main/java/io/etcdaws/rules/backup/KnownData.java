@@ -1,9 +1,13 @@
 package io.etcdaws.rules.backup;
 
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceState;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,18 +22,43 @@ import java.util.stream.Stream;
  *
  * @param candidates of equal ones, the first is preferred
  * @param unreadable the snapshots whose description cannot be read, with the reason
+ * @param unlisted the clusters whose snapshots cannot be listed, with the reason
  * @param gaps why other data could not be examined, such as a bucket that does not answer
  */
-public record KnownData(List<Candidate> candidates, Map<SnapshotId, String> unreadable, List<String> gaps) {
+public record KnownData(
+        List<Candidate> candidates,
+        Map<SnapshotId, String> unreadable,
+        Map<ClusterId, String> unlisted,
+        List<String> gaps) {
     public KnownData {
         candidates = List.copyOf(candidates);
         unreadable = Collections.unmodifiableMap(new LinkedHashMap<>(unreadable));
+        unlisted = Collections.unmodifiableMap(new LinkedHashMap<>(unlisted));
         gaps = List.copyOf(gaps);
     }
 
     public KnownData without(Candidate damaged) {
         return new KnownData(
-                candidates.stream().filter(it -> !it.equals(damaged)).toList(), unreadable, gaps);
+                candidates.stream().filter(it -> !it.equals(damaged)).toList(), unreadable, unlisted, gaps);
+    }
+
+    /** Why snapshots that cannot be read or listed may be later than the chosen data. */
+    public Optional<String> whyHiddenMayBeLater(Candidate chosen, Optional<Instant> until, Optional<ClusterTag> tag) {
+        Stream<String> snapshots = unreadable.entrySet().stream()
+                .filter(it -> until.filter(it.getKey().at()::isAfter).isEmpty())
+                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), tag))
+                .map(it -> "snapshot " + it.getKey() + " may be the latest, but etcd-aws " + it.getValue());
+        Stream<String> clusters = unlisted.entrySet().stream()
+                .filter(it -> chosen.version().mayBeOlderThan(it.getKey(), tag))
+                .map(it -> "cluster " + it.getKey() + " may have the latest snapshot, but etcd-aws " + it.getValue());
+        return Stream.concat(snapshots, clusters).findFirst();
+    }
+
+    /** The first reason why data may exist that is not among the candidates. */
+    public Optional<String> whyIncomplete() {
+        return Stream.of(gaps, unlisted.values(), unreadable.values())
+                .flatMap(Collection::stream)
+                .findFirst();
     }
 
     public long highestRevision() {

@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cluster had the members A, B and C. This node is A. Unless a test says otherwise, only the instances that it names exist. */
 class DataChoiceTest {
@@ -37,6 +39,7 @@ class DataChoiceTest {
     private static final PeerState HANGS = new PeerState.Silent("timed out");
 
     private final List<Candidate> candidates = new ArrayList<>();
+    private final Map<ClusterId, String> unlisted = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final Map<Integer, PeerState> nodes = new TreeMap<>(Map.of(1, STOPPED));
     private String tag = "c1";
@@ -55,7 +58,7 @@ class DataChoiceTest {
     private DataChoice choice() {
         boolean goesBack = DataChoice.goesBack(replace, false, seen());
         DataChoice.Wish wish = new DataChoice.Wish(false, Optional.empty(), goesBack, replace, acceptsLoss);
-        return new DataChoice(wish, new KnownData(candidates, Map.of(), gaps), seen());
+        return new DataChoice(wish, new KnownData(candidates, Map.of(), unlisted, gaps), seen());
     }
 
     private Candidate stored(Kind kind, long cluster, long revision) {
@@ -237,5 +240,18 @@ class DataChoiceTest {
 
         assertEquals(Optional.empty(), choice.overtaking(planned, () -> List.of(planned)));
         assertEquals(Optional.of(planned.at(61)), choice.overtaking(planned, () -> List.of(planned.at(61))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c0, false", "c9, false", "c1, true", "c2, true"})
+    void snapshotsThatCannotBeListedBlockOnlyIfTheirClusterMayBeLater(String cluster, boolean blocks) {
+        tag = "c2 replaces c1 c0";
+        Candidate snapshot = snapshot(5);
+        unlisted.put(ClusterId.parseHex(cluster), "has no permission");
+
+        assertEquals(blocks, choice().objection(snapshot).isPresent());
+        assertEquals(
+                List.of("Skipping the snapshots of cluster " + cluster + ", because etcd-aws has no permission"),
+                choice().warnings(snapshot));
     }
 }
