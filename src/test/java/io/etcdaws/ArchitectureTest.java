@@ -42,7 +42,8 @@ class ArchitectureTest {
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("reconcile", List.of("aws", "etcd", "peersfile", "datadir")),
             entry("snapshot", List.of("aws", "etcd")),
-            entry("restore", List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot")),
+            entry("changes", List.of("etcd", "snapshot")),
+            entry("restore", List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes")),
             entry("management", List.of("etcd", "reconcile", "view")),
             entry("sandbox", List.of("view")),
             entry("config", List.of("aws", "etcd", "peersfile", "datadir", "reconcile")),

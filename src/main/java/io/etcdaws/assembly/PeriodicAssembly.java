@@ -2,11 +2,13 @@ package io.etcdaws.assembly;
 
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.CallListener;
+import io.etcdaws.changes.ChangeRecorder;
 import io.etcdaws.config.Overrides;
 import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.DatabaseKeeper;
 import io.etcdaws.etcd.Defragmenter;
+import io.etcdaws.etcd.HttpChangeSource;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.management.Liveness;
 import io.etcdaws.management.ManagementServer;
@@ -125,6 +127,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
         List<RoundListener> listeners = new ArrayList<>(List.of(metrics, status, liveness, readiness, systemd));
         if (settings.policy().role() == Role.MEMBER) {
             listeners.add(startSnapshotKeeper(context, settings, client));
+            listeners.add(startChangeRecorder(context, settings, client));
             listeners.add(startDatabaseKeeper(context, settings, client));
         }
         return RoundListener.all(listeners);
@@ -189,6 +192,26 @@ final class PeriodicAssembly implements Assembly.Listeners {
                 this::report);
         var keeper = context.spawn(SnapshotKeeper.create(parts), "snapshot-keeper", SnapshotKeeper.dispatcher());
         return RoundListener.ofLatestObservation(seen -> keeper.tell(new SnapshotKeeper.Observed(seen)));
+    }
+
+    private RoundListener startChangeRecorder(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
+        Optional<URI> location = settings.snapshots().location();
+        Optional<Duration> interval = settings.changes().interval();
+        if (location.isEmpty() || interval.isEmpty()) {
+            return RoundListener.NONE;
+        }
+        ActorSystem<?> system = context.getSystem();
+        ChangeRecorder.Parts parts = new ChangeRecorder.Parts(
+                seen -> SnapshotStores.open(location.get(), settings, seen, system),
+                seen -> new HttpChangeSource(
+                        client, settings.etcd().endpoint(seen.self().address())),
+                interval.get(),
+                settings.snapshots().interval(),
+                InstantSource.system(),
+                clock,
+                state -> log.trace("{}", state));
+        var recorder = context.spawn(ChangeRecorder.create(parts), "change-recorder", ChangeRecorder.dispatcher());
+        return RoundListener.ofObservations(seen -> recorder.tell(new ChangeRecorder.Observed(seen)));
     }
 
     private void report(Backups backups) {

@@ -39,6 +39,7 @@ public record Settings(
         Duration watchInterval,
         ReconcileSettings reconcile,
         SnapshotPart snapshots,
+        ChangesPart changes,
         Optional<InetSocketAddress> managementAddress,
         LogPart log,
         Config libraries,
@@ -65,6 +66,9 @@ public record Settings(
      * @param endpoint of an S3-compatible store; empty for AWS
      */
     public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
+
+    /** The recording of changes. Its interval is empty if it is switched off. */
+    public record ChangesPart(Optional<Duration> interval, Duration retention) {}
 
     public record LogPart(Level level, LogFormat format) {}
 

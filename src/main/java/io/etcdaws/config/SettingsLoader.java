@@ -2,6 +2,7 @@ package io.etcdaws.config;
 
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.AwsSettings.IpFamily;
+import io.etcdaws.config.Settings.ChangesPart;
 import io.etcdaws.config.Settings.DataDirectoryPart;
 import io.etcdaws.config.Settings.LogFormat;
 import io.etcdaws.config.Settings.LogPart;
@@ -59,6 +60,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 reader.duration("metadata.watch-interval"),
                 reconcile,
                 snapshots(),
+                changes(),
                 reader.listenAddress("management.address"),
                 new LogPart(reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
                 reader.libraries(),
@@ -218,6 +220,17 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                                 .orElseThrow(() -> reader.invalid("snapshot.location", SnapshotLocations.ALLOWED))),
                 interval,
                 reader.httpUrl("snapshot.endpoint"));
+    }
+
+    private ChangesPart changes() {
+        String key = "changes.interval";
+        String text = reader.optionalText(key).orElse("");
+        boolean off = text.equalsIgnoreCase("off");
+        Optional<Duration> interval = Durations.parse(text).filter(it -> it.toSeconds() > 0);
+        if (interval.isEmpty() && !off) {
+            throw reader.invalid(key, "a second or more, such as 5s, or off");
+        }
+        return new ChangesPart(interval, reader.duration("changes.retention"));
     }
 
     private AwsSettings aws() {

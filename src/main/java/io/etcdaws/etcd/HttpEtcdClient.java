@@ -181,6 +181,14 @@ public final class HttpEtcdClient implements EtcdClient {
         return metrics(by).thenApply(metrics -> metrics.receivedFrom(from));
     }
 
+    /** A call of the v3 API that changes nothing, and so reuses a connection. */
+    <T> CompletionStage<T> read(Endpoint via, Function<V3Api, CompletionStage<T>> request) {
+        return ask(
+                settings.changeTimeout(),
+                conversation ->
+                        api(clientPort(conversation, via), via).thenCompose(api -> request.apply(v3(api, via))));
+    }
+
     private static V3Api v3(MembersApi api, Endpoint via) {
         if (api instanceof V3Api v3) {
             return v3;

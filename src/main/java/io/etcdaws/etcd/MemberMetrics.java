@@ -39,6 +39,16 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return quota > 0 ? OptionalLong.of((long) quota) : OptionalLong.empty();
     }
 
+    /** Counts the changes of users and roles. */
+    long authRevision() {
+        return values.getOrDefault("etcd_debugging_auth_revision", 0.0).longValue();
+    }
+
+    /** The index of the last entry of the log that the member has applied. */
+    public long applied() {
+        return values.getOrDefault("etcd_server_proposals_applied_total", 0.0).longValue();
+    }
+
     public boolean hasLeader() {
         return values.getOrDefault("etcd_server_has_leader", 0.0) == 1;
     }

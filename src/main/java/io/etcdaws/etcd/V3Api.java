@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -124,6 +125,21 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     CompletionStage<Void> defragment() {
         return run("/maintenance/defragment", new EtcdJson());
+    }
+
+    /** The seconds that a lease was granted for; empty if it has ended. */
+    CompletionStage<OptionalLong> timeToLive(long lease) {
+        return call("/kv/lease/timetolive", new EtcdJson().put("ID", Long.toString(lease)))
+                .thenApply(reply -> reply.readJson(answer -> answer.unsigned("grantedTTL")))
+                .thenApply(seconds -> seconds == 0 ? OptionalLong.empty() : OptionalLong.of(seconds));
+    }
+
+    /** Whether authentication is switched on. */
+    CompletionStage<Boolean> requiresLogin() {
+        EtcdJson anyKey = new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)).put("serializable", true);
+        return post("/kv/range", anyKey, Optional.empty())
+                .thenApply(reply -> (!reply.ok() && Refusals.asksForLogin(reply))
+                        || !reply.orRefusal().ok());
     }
 
     /** Each member that has raised the alarm has its own. */

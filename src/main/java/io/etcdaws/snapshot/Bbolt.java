@@ -18,10 +18,13 @@ final class Bbolt {
     private static final int MAGIC = 0xED0CDAED;
     private static final int MAGIC_AT = 16;
     private static final int PAGE_SIZE_AT = 24;
+    private static final int ROOT_AT = 32;
     private static final int PAGES_AT = 56;
     private static final int TRANSACTION_AT = 64;
     private static final int CHECKSUM_AT = 72;
     private static final int USUAL_PAGE_BYTES = 4096;
+
+    record Root(long page, int pageBytes) {}
 
     private Bbolt() {}
 
@@ -32,13 +35,22 @@ final class Bbolt {
 
     /** How many bytes the database uses, by its newer meta page; empty if both are damaged. A copied file may be longer. */
     static OptionalLong usedBytes(Path file) throws IOException {
+        return newerMeta(file)
+                .map(meta -> OptionalLong.of(meta.getLong(PAGES_AT) * pageBytes(meta)))
+                .orElse(OptionalLong.empty());
+    }
+
+    /** The page that lists the buckets; empty if both meta pages are damaged. */
+    static Optional<Root> root(Path file) throws IOException {
+        return newerMeta(file).map(meta -> new Root(meta.getLong(ROOT_AT), meta.getInt(PAGE_SIZE_AT)));
+    }
+
+    private static Optional<ByteBuffer> newerMeta(Path file) throws IOException {
         try (FileChannel database = FileChannel.open(file)) {
             Optional<ByteBuffer> first = meta(database, 0);
             long pageBytes = first.map(Bbolt::pageBytes).orElse((long) USUAL_PAGE_BYTES);
             return Stream.concat(first.stream(), meta(database, pageBytes).stream())
-                    .max(Comparator.comparingLong(meta -> meta.getLong(TRANSACTION_AT)))
-                    .map(meta -> OptionalLong.of(meta.getLong(PAGES_AT) * pageBytes(meta)))
-                    .orElse(OptionalLong.empty());
+                    .max(Comparator.comparingLong(meta -> meta.getLong(TRANSACTION_AT)));
         }
     }
 

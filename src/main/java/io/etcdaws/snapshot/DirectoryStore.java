@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Files below a directory, readable by their owner only. For laptops, tests, and file systems that all nodes share. */
 public record DirectoryStore(Path root) implements SnapshotStore {
@@ -73,6 +74,25 @@ public record DirectoryStore(Path root) implements SnapshotStore {
                 .filter(name -> name.startsWith(prefix) && !name.contains(UNFINISHED))
                 .sorted()
                 .toList();
+    }
+
+    /** Reads only the names. Asking a network file system about each of many thousand files would take too long. */
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        TreeSet<String> first = new TreeSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(directory))) {
+            for (Path file : files) {
+                String name = String.valueOf(file.getFileName());
+                if (name.compareTo(after) > 0 && !name.contains(UNFINISHED) && first.add(name) && first.size() > most) {
+                    first.pollLast();
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // Nothing was written there yet.
+        } catch (FileSystemException e) {
+            throw explain("read", e);
+        }
+        return List.copyOf(first);
     }
 
     @Override

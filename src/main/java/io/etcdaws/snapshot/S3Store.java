@@ -16,7 +16,6 @@ import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 
 /**
  * Objects in an S3 bucket. They are sent and fetched in parts, so memory is small and constant, and the SDK can repeat what fails.
- * Periodic mode does this with a heap of 40 MB.
  */
 public final class S3Store implements SnapshotStore {
     private static final int MOST_FILES = 100_000;
@@ -54,6 +53,36 @@ public final class S3Store implements SnapshotStore {
                     + " files. Delete old snapshots there, or move other files away");
         }
         return found.stream().sorted().toList();
+    }
+
+    @Override
+    public List<String> listAfter(String directory, String after, int most) throws IOException {
+        String start = prefix + directory;
+        return bucket.call("s3:ListBucket", s3 -> {
+            List<String> names = new ArrayList<>();
+            return s3.listObjectsV2Paginator(it -> it.bucket(bucket.name())
+                            .prefix(start)
+                            .delimiter("/")
+                            .startAfter(start + after))
+                    .contents()
+                    .limit(most)
+                    .subscribe(it -> names.add(it.key().substring(start.length())))
+                    .thenApply(done -> names);
+        });
+    }
+
+    @Override
+    public List<String> directories() throws IOException {
+        return bucket.call("s3:ListBucket", s3 -> {
+            List<String> names = new ArrayList<>();
+            return s3.listObjectsV2Paginator(
+                            it -> it.bucket(bucket.name()).prefix(prefix).delimiter("/"))
+                    .commonPrefixes()
+                    .limit(MOST_FILES)
+                    .subscribe(it -> names.add(
+                            it.prefix().substring(prefix.length(), it.prefix().length() - 1)))
+                    .thenApply(done -> names.stream().sorted().toList());
+        });
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ final class S3Upload extends SnapshotStore.Upload {
     /** The HTTP client copies each piece of a part before it is sent. */
     private static final int PIECE_BYTES = 64 * 1024;
 
+    private static final int SMALL_BYTES = 1024 * 1024;
+
     private static final String PUT = "s3:PutObject";
     private static final String ANY = "*";
     private static final String WRITER = "etcd-aws-writer";
@@ -38,7 +41,10 @@ final class S3Upload extends SnapshotStore.Upload {
     private final List<CompletedPart> parts = new ArrayList<>();
     private Optional<String> id = Optional.empty();
     private Optional<S3Bucket.Call<CompletedPart>> sending = Optional.empty();
-    private byte[] part = new byte[PART_BYTES];
+
+    /** Most files are small, so the first part grows as needed. */
+    private byte[] part = new byte[PIECE_BYTES];
+
     private int filled;
     private Optional<byte[]> free = Optional.empty();
 
@@ -55,6 +61,9 @@ final class S3Upload extends SnapshotStore.Upload {
                 send();
             }
             int count = Math.min(length - written, PART_BYTES - filled);
+            if (filled + count > part.length) {
+                part = Arrays.copyOf(part, filled + count > SMALL_BYTES ? PART_BYTES : SMALL_BYTES);
+            }
             System.arraycopy(bytes, from + written, part, filled, count);
             filled += count;
             written += count;

@@ -25,6 +25,24 @@ public interface SnapshotStore extends AutoCloseable {
         void met(String name, IOException failure) throws IOException;
     }
 
+    /** The first names, sorted, of the files directly in a directory that sort after a text. Neither includes the directory. */
+    default List<String> listAfter(String directory, String after, int most) throws IOException {
+        return list(directory).stream()
+                .map(name -> name.substring(directory.length()))
+                .filter(name -> !name.contains("/") && name.compareTo(after) > 0)
+                .limit(most)
+                .toList();
+    }
+
+    /** The names of the directories at the top that have files, sorted. */
+    default List<String> directories() throws IOException {
+        return list("").stream()
+                .filter(name -> name.contains("/"))
+                .map(name -> name.substring(0, name.indexOf('/')))
+                .distinct()
+                .toList();
+    }
+
     /**
      * Opens a file.
      *

@@ -74,15 +74,22 @@ public final class Snapshots {
 
     /** The names of the groups that have snapshots in a store, sorted. */
     public static List<String> groups(SnapshotStore store) throws IOException {
-        return store.list("").stream()
-                .filter(name -> name.endsWith(DESCRIPTION))
-                .map(name -> name.split("/", 2))
-                .filter(parts -> parts.length == 2 && ENCODED.matcher(parts[0]).matches())
-                .filter(parts -> SnapshotId.parse(parts[1].split("\\.", 2)[0]).isPresent())
-                .map(parts -> URLDecoder.decode(parts[0], UTF_8))
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> groups = new ArrayList<>();
+        for (String directory : store.directories()) {
+            if (ENCODED.matcher(directory).matches()
+                    && new Snapshots(store, directory + "/", false)
+                            .ids(DESCRIPTION::equals)
+                            .findAny()
+                            .isPresent()) {
+                groups.add(URLDecoder.decode(directory, UTF_8));
+            }
+        }
+        return groups.stream().sorted().toList();
+    }
+
+    /** The changes that were recorded between the snapshots of a cluster. */
+    public ChangeFiles changesOf(ClusterId cluster) {
+        return new ChangeFiles(store, prefix, cluster);
     }
 
     /** The names of all snapshots, readable or not, the newest first. */

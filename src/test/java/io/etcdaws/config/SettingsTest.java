@@ -103,6 +103,8 @@ final class SettingsTest {
                                           |                       | policy.periodic.takeOverAfter  | PT1M30S -> PT3H
             snapshot.location             | s3://backups/etcd     | snapshots.location             | none -> s3://backups/etcd
             snapshot.interval             | 2h                    | snapshots.interval             | PT30M -> PT2H
+            changes.interval              | 1s                    | changes.interval               | PT5S -> PT1S
+            changes.retention             | 7d                    | changes.retention              | PT24H -> PT168H
             snapshot.endpoint             | http://127.0.0.1:8333 | snapshots.endpoint             | none -> http://127.0.0.1:8333
             management.address            | off                   | managementAddress              | 127.0.0.1/<unresolved>:2378 -> none
             log.level                     | debug                 | log.level                      | INFO -> DEBUG
@@ -286,6 +288,7 @@ final class SettingsTest {
         "ETCD_AWS_ONCE_TIMEOUT, 0s, etcd-aws.once.timeout, more than zero",
         "ETCD_AWS_RECONCILE_INTERVAL, -5s, etcd-aws.reconcile.interval, more than zero",
         "ETCD_AWS_SNAPSHOT_LOCATION, /backups, etcd-aws.snapshot.location, file:///directory",
+        "ETCD_AWS_CHANGES_INTERVAL, 500ms, etcd-aws.changes.interval, a second or more",
         "ETCD_AWS_SNAPSHOT_INTERVAL, 5ms, etcd-aws.snapshot.interval, a second or more",
         "ETCD_AWS_AWS_CALL_TIMEOUT, 31d, etcd-aws.aws.call-timeout, 30 days",
         "ETCD_AWS_PEERS_FILE_FORMAT, ini, etcd-aws.peers-file.format, etcd-yaml",

@@ -1,0 +1,84 @@
+package io.etcdaws.changes;
+
+import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.model.ClusterId;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.OptionalLong;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.apache.pekko.util.ByteString;
+
+/** Writes the content of a file of changes. */
+public final class ChangeWriter implements Closeable {
+    private static final int BUFFER_BYTES = 32 * 1024;
+
+    private final DataOutputStream out;
+    private long bytes;
+
+    public ChangeWriter(OutputStream to, ClusterId cluster) throws IOException {
+        OutputStream compressed = new GZIPOutputStream(to, BUFFER_BYTES) {
+            {
+                def.setLevel(Deflater.BEST_SPEED);
+            }
+        };
+        out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER_BYTES));
+        out.writeBytes(ChangeFormat.NAME + ChangeFormat.VERSION + "\n");
+        out.writeLong(cluster.value());
+    }
+
+    public void beginRevision(long revision, Instant at) throws IOException {
+        write(ChangeFormat.REVISION, revision, at.toEpochMilli());
+    }
+
+    public void lease(long id, OptionalLong seconds) throws IOException {
+        write(ChangeFormat.LEASE, id, seconds.orElse(0));
+    }
+
+    public void change(KeyChange change) throws IOException {
+        if (change.isDeletion()) {
+            write(ChangeFormat.DELETE);
+            write(change.key());
+        } else {
+            write(ChangeFormat.PUT, change.version(), change.lease());
+            write(change.key());
+            write(change.value());
+        }
+    }
+
+    public void hash(RecordedHash hash) throws IOException {
+        write(ChangeFormat.HASH, hash.revision(), hash.compacted(), hash.hash());
+    }
+
+    /** The last record. See {@link ChangeListener#usersSaved}. */
+    public void end(long usersVersion) throws IOException {
+        write(ChangeFormat.END, usersVersion);
+    }
+
+    /** The size of all keys and values. */
+    long bytes() {
+        return bytes;
+    }
+
+    private void write(int kind, long... numbers) throws IOException {
+        out.write(kind);
+        for (long number : numbers) {
+            out.writeLong(number);
+        }
+    }
+
+    private void write(ByteString content) throws IOException {
+        out.writeInt(content.size());
+        out.write(content.toArrayUnsafe());
+        bytes += content.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+        out.close();
+    }
+}

@@ -1,0 +1,240 @@
+package io.etcdaws.changes;
+
+import io.etcdaws.etcd.ChangeSource;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Describe;
+import io.etcdaws.rules.backup.Backlog;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.RecorderState;
+import io.etcdaws.rules.backup.RecorderTurn;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the changes of one cluster when it is this node's turn, step by step. All methods block. For one thread. */
+final class Recorder {
+    private static final Logger log = LoggerFactory.getLogger(Recorder.class);
+
+    /** After a takeover, the store is already behind. */
+    private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
+
+    /** etcd sends changes at once. */
+    private static final Duration UNTIL_STALLED = Duration.ofSeconds(30);
+
+    private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
+
+    /**
+     * The collaborators.
+     *
+     * @param interval how often the changes are saved
+     * @param monotonic a clock that never steps
+     * @param background saves snapshots
+     */
+    record Parts(
+            Duration interval,
+            Duration snapshotInterval,
+            InstantSource clock,
+            InstantSource monotonic,
+            Executor background,
+            Overflow.Limits limits) {}
+
+    /** A batch stays until the store has taken it. */
+    private record Sealed(ChangeFile file, Batch batch) {}
+
+    private final ClusterId cluster;
+    private final Parts parts;
+    private final Sightings sightings;
+    private final Hashes hashes;
+    private final ExtraSnapshots extra;
+    private final SavedChanges saved;
+
+    private Optional<Recording> recording = Optional.empty();
+    private Optional<Sealed> sealed = Optional.empty();
+    private boolean recordsHere;
+    private Duration behind = Duration.ZERO;
+    private long receivedBefore;
+
+    // On the monotonic clock.
+    private Instant nextSave = Instant.MIN;
+    private Instant nextUserCheck = Instant.MIN;
+
+    Recorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
+        this.cluster = cluster;
+        this.parts = parts;
+        this.sightings = new Sightings(parts.clock(), parts.monotonic());
+        this.hashes = new Hashes(parts.monotonic());
+        this.extra = new ExtraSnapshots(snapshots, parts);
+        this.saved = new SavedChanges(snapshots, cluster, extra);
+    }
+
+    ClusterId cluster() {
+        return cluster;
+    }
+
+    RecorderState state(Optional<RecorderState.Failure> failure) {
+        boolean isCurrent = recording.isPresent() || failure.isPresent();
+        return new RecorderState(recording.isPresent(), saved.newest(), isCurrent ? unsavedFor() : behind, failure);
+    }
+
+    /** Whether the store has refused a file, and not taken it since. */
+    boolean waitsForStore() {
+        return sealed.isPresent();
+    }
+
+    /** When the changes must be saved next, if this node records. */
+    Optional<Instant> nextSave() {
+        return recording.map(it -> nextSave);
+    }
+
+    /** Saves the changes if that is due. This does not need the member, which may have ended. */
+    void saveIfDue(ChangeSource member, RecorderTurn turn) throws IOException {
+        Instant now = parts.monotonic().instant();
+        if (recording.isPresent() && !now.isBefore(nextSave)) {
+            nextSave = now.plus(parts.interval());
+            Optional<ChangeFile> written = save(recording.get(), member, turn);
+            if (written.isPresent() && !turn.isFirst() && saved.hasRival(turn, written.get())) {
+                log.info("another node records the changes again");
+                recordsHere = false;
+                close();
+            } else if (written.isPresent()) {
+                saved.limitBacklog();
+            }
+        }
+    }
+
+    /** Begins, continues or ends the recording. */
+    void proceed(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+        sightings.saw(ofMember);
+        if (recording.isPresent()) {
+            supervise(recording.get(), member, ofMember, turn);
+        }
+        if (recording.isEmpty()) {
+            standBy(member, ofMember, turn);
+        }
+        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
+            nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
+            extra.sawUsers(member.usersVersion());
+        }
+        extra.proceed(member);
+    }
+
+    private Optional<ChangeFile> save(Recording from, ChangeSource member, RecorderTurn turn) throws IOException {
+        Optional<ChangeFile> repeated = writeSealed();
+        Optional<Batch> taken = from.take();
+        if (taken.isEmpty()) {
+            return repeated;
+        }
+        Batch batch = taken.get();
+        Optional<RecordedHash> hash = hashes.upTo(batch.last(), member);
+        sealed = Optional.of(new Sealed(batch.seal(hash, extra.usersSaved().orElse(0), turn.rank()), batch));
+        return writeSealed();
+    }
+
+    private Optional<ChangeFile> writeSealed() throws IOException {
+        Optional<ChangeFile> file = sealed.map(Sealed::file);
+        if (sealed.isPresent()) {
+            saved.write(sealed.get().file(), sealed.get().batch());
+            sealed.get().batch().close();
+            sealed = Optional.empty();
+            sightings.forgetUpTo(saved.revision());
+        }
+        return file;
+    }
+
+    private void supervise(Recording current, ChangeSource member, long ofMember, RecorderTurn turn)
+            throws IOException {
+        Optional<Exception> end = current.end();
+        long received = current.received();
+        boolean stalled =
+                received == receivedBefore && sightings.since(received).compareTo(UNTIL_STALLED) > 0;
+        receivedBefore = received;
+        if (end.isEmpty() && !stalled) {
+            return;
+        }
+        save(current, member, turn);
+        close();
+        if (end.orElse(null) instanceof Recording.Gap gap) {
+            long before = saved.revision();
+            saved.refresh();
+            if (saved.revision() == before) {
+                saved.writeGap(
+                        String.valueOf(gap.getMessage()),
+                        ofMember,
+                        parts.clock().instant(),
+                        turn.rank());
+            }
+        } else {
+            log.debug("the watch has ended: {}", end.map(Exception::toString).orElse("it sends no changes"));
+        }
+    }
+
+    private void standBy(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+        if (!turn.hasCome(unsavedFor(), parts.interval()) && !recordsHere) {
+            return;
+        }
+        saved.refresh();
+        sightings.forgetUpTo(saved.revision());
+        behind = unsavedFor();
+        boolean goesOn = recordsHere && turn.eligible();
+        recordsHere = goesOn;
+        // Changes are useless without a snapshot. The first one is on its way.
+        if (saved.revision() > 0 && (goesOn || turn.hasCome(behind, parts.interval()))) {
+            begin(member, ofMember, turn);
+        }
+    }
+
+    private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+        saved.takeOver(member.position().revision());
+        extra.sawUsers(member.usersVersion());
+        while (Backlog.isTooLongToCatchUp(saved.revision(), ofMember)) {
+            saved.writeGap(
+                    "reading that many would slow etcd down",
+                    ofMember,
+                    parts.clock().instant(),
+                    turn.rank());
+        }
+        recording = Optional.of(Recording.start(member, cluster, saved.revision(), sightings, parts));
+        nextSave = parts.monotonic().instant().plus(UNTIL_FIRST_SAVE);
+        if (!recordsHere) {
+            log.info(
+                    "recording the changes after revision {}{}",
+                    saved.revision(),
+                    turn.isFirst() ? "" : ", because no other node has saved them for " + Describe.duration(behind));
+        }
+        recordsHere = true;
+    }
+
+    private Duration unsavedFor() {
+        return sightings.since(saved.revision());
+    }
+
+    /** Saves what was received, before the process or its configuration ends. */
+    void finish(ChangeSource member, RecorderTurn turn) throws IOException {
+        try {
+            if (recording.isPresent()) {
+                save(recording.get(), member, turn);
+            }
+        } finally {
+            close();
+        }
+    }
+
+    /** Ends the recording. What is not saved is still in etcd's history. */
+    void close() throws IOException {
+        if (sealed.isPresent()) {
+            sealed.get().batch().close();
+            sealed = Optional.empty();
+        }
+        if (recording.isPresent()) {
+            Recording ended = recording.get();
+            recording = Optional.empty();
+            ended.close();
+        }
+    }
+}

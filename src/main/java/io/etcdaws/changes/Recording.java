@@ -1,0 +1,187 @@
+package io.etcdaws.changes;
+
+import io.etcdaws.etcd.ChangeSource;
+import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.etcd.Watch;
+import io.etcdaws.model.ClusterId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** One watch, whose changes a thread of its own puts into batches. So etcd never waits for the store. */
+final class Recording implements Closeable {
+    /** How long {@link #take} waits for the end of a revision. */
+    private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);
+
+    /** The next revision cannot be recorded, now or later. The message completes "because". */
+    static final class Gap extends IOException {
+        Gap(String because) {
+            super(because);
+        }
+    }
+
+    private final Watch watch;
+    private final ClusterId cluster;
+    private final Sightings sightings;
+    private final Leases leases;
+    private final Overflow.Limits limits;
+    private final Thread reader;
+
+    /** The thread holds it while a revision is incomplete. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    private Batch batch;
+    private Instant lastAt = Instant.EPOCH;
+    private volatile long received;
+    private volatile Optional<Exception> end = Optional.empty();
+
+    private Recording(
+            Watch watch, ClusterId cluster, long after, Sightings sightings, Leases leases, Overflow.Limits limits)
+            throws IOException {
+        this.watch = watch;
+        this.cluster = cluster;
+        this.sightings = sightings;
+        this.leases = leases;
+        this.limits = limits;
+        this.batch = new Batch(cluster, after, limits);
+        this.received = after;
+        this.reader = new Thread(() -> readAfter(after), "etcd-aws-watch");
+    }
+
+    /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
+    static Recording start(
+            ChangeSource member, ClusterId cluster, long after, Sightings sightings, Recorder.Parts parts)
+            throws IOException {
+        Watch watch = member.watch(cluster, after);
+        try {
+            // The first answer has no changes. It says whether etcd allows the watch.
+            watch.read(none -> {});
+        } catch (IOException | RuntimeException e) {
+            watch.close();
+            throw e;
+        }
+        Recording recording =
+                new Recording(watch, cluster, after, sightings, new Leases(member, parts.monotonic()), parts.limits());
+        recording.reader.setDaemon(true);
+        recording.reader.start();
+        return recording;
+    }
+
+    /** The last complete revision. */
+    long received() {
+        return received;
+    }
+
+    /** Why no more changes will come. */
+    Optional<Exception> end() {
+        return end;
+    }
+
+    /** The revisions since the last call; empty if there are none, or if a long one is still being read. */
+    Optional<Batch> take() throws IOException {
+        if (!lockBetweenRevisions()) {
+            return Optional.empty();
+        }
+        try {
+            Batch taken = batch;
+            if (taken.isEmpty()) {
+                return Optional.empty();
+            }
+            batch = new Batch(cluster, taken.last(), limits);
+            return Optional.of(taken);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean lockBetweenRevisions() throws InterruptedIOException {
+        try {
+            return lock.tryLock(FOR_A_REVISION.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    private void readAfter(long after) {
+        try {
+            while (end.isEmpty()) {
+                boolean complete = watch.read(change -> {
+                    if (change.revision() > after) {
+                        add(change);
+                    }
+                });
+                if (complete && lock.isHeldByCurrentThread()) {
+                    endRevision();
+                }
+            }
+        } catch (Watch.Compacted | KeyChange.TooLarge e) {
+            end = Optional.of(new Gap(String.valueOf(e.getMessage())));
+        } catch (IOException | RuntimeException e) {
+            end = Optional.of(e);
+        } finally {
+            if (lock.isHeldByCurrentThread()) {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void endRevision() {
+        batch.endRevision();
+        received = batch.last();
+        lock.unlock();
+    }
+
+    private void add(KeyChange change) throws IOException {
+        if (lock.isHeldByCurrentThread() && change.revision() != batch.begun()) {
+            endRevision();
+        }
+        if (!lock.isHeldByCurrentThread()) {
+            lock.lock();
+            beginRevision(change.revision());
+        }
+        if (batch.isFull()) {
+            String room = "in memory or in " + limits.directory();
+            throw batch.isEmpty()
+                    ? new Gap("revision " + change.revision() + " does not fit " + room)
+                    : new IOException("no more changes fit " + room);
+        }
+        if (batch.lacks(change.lease())) {
+            batch.add(change.lease(), leases.timeToLive(change.lease()));
+        }
+        batch.add(change);
+    }
+
+    private void beginRevision(long revision) throws IOException {
+        if (revision > received + 1) {
+            throw new Gap("etcd's watch left out revision " + (received + 1));
+        }
+        if (revision <= received) {
+            throw new IOException("etcd's watch repeated revision " + revision);
+        }
+        // A clock that steps back must not put the changes out of order.
+        lastAt = Collections.max(List.of(lastAt, sightings.timeOf(revision)));
+        batch.beginRevision(lastAt);
+    }
+
+    /** Ends the watch, and discards what was not taken. */
+    @Override
+    public void close() throws IOException {
+        end = Optional.of(new IOException("the recording has ended"));
+        watch.close();
+        reader.interrupt();
+        lock.lock();
+        try {
+            batch.close();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.etcdaws.changes;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.Backlog;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.RecorderTurn;
+import io.etcdaws.snapshot.ChangeFiles;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How far the store has the changes of one cluster, as far as this node knows. It writes the next files, and asks for a snapshot if they need one. */
+final class SavedChanges {
+    private static final Logger log = LoggerFactory.getLogger(SavedChanges.class);
+
+    private final Snapshots snapshots;
+    private final ChangeFiles files;
+    private final ExtraSnapshots extra;
+    private Optional<ChangeFile> newest = Optional.empty();
+
+    /** The revision of the newest snapshot when this node last looked; 0 if there was none. */
+    private long snapshotRevision;
+
+    private long bytesSinceSnapshot;
+
+    SavedChanges(Snapshots snapshots, ClusterId cluster, ExtraSnapshots extra) {
+        this.snapshots = snapshots;
+        this.files = snapshots.changesOf(cluster);
+        this.extra = extra;
+    }
+
+    Optional<ChangeFile> newest() {
+        return newest;
+    }
+
+    /** The revision after which the recording goes on; 0 while there is nothing that changes could be added to. */
+    long revision() {
+        return newest.map(ChangeFile::last).orElse(snapshotRevision);
+    }
+
+    /** Looks for the files of other nodes. */
+    void refresh() throws IOException {
+        if (newest.isPresent()) {
+            newest = Optional.of(files.lastAfter(revision(), any -> true).orElse(newest.get()));
+            return;
+        }
+        readSnapshotRevision();
+        newest = files.lastAfter(snapshotRevision, any -> true);
+        if (newest.isEmpty()) {
+            newest = files.lastAfter(0, any -> true);
+        }
+    }
+
+    private void readSnapshotRevision() throws IOException {
+        Optional<SnapshotId> id = snapshots.newest(files.cluster(), Instant.MAX);
+        long revision = id.isEmpty()
+                ? 0
+                : snapshots.find(id.get()).map(Snapshot::revision).orElse(0L);
+        if (revision != snapshotRevision) {
+            snapshotRevision = revision;
+            bytesSinceSnapshot = 0;
+        }
+    }
+
+    /** Takes over what the last recorder may have left undone. */
+    void takeOver(long ofMember) throws IOException {
+        if (revision() > ofMember) {
+            String ahead = "the store has revision " + revision() + " of cluster " + files.cluster()
+                    + ", but this member has only " + ofMember + ". If an earlier cluster had the same id, move "
+                    + files + " away";
+            newest = Optional.empty();
+            throw new IOException(ahead);
+        }
+        readSnapshotRevision();
+        if (!extra.isPending()
+                && files.lastAfter(snapshotRevision, ChangeFile::gap).isPresent()) {
+            extra.want("the recorded changes have a gap");
+        }
+        if (!extra.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
+            readUsersSaved(newest.get());
+        }
+    }
+
+    private void readUsersSaved(ChangeFile file) throws IOException {
+        try (InputStream content = files.open(file)) {
+            ChangeReader.read(content, files.cluster(), file, new ChangeListener() {
+                @Override
+                public void usersSaved(long version) {
+                    extra.usersWereSaved(version);
+                }
+            });
+        } catch (ChangeReader.Unreadable | NoSuchFileException e) {
+            extra.want("the last file of changes cannot be read");
+        }
+    }
+
+    void write(ChangeFile file, Batch batch) throws IOException {
+        files.write(file, batch::copyTo);
+        newest = Optional.of(file);
+        bytesSinceSnapshot += batch.bytes();
+    }
+
+    /** Asks for a snapshot if there are too many changes since the last one. */
+    void limitBacklog() throws IOException {
+        if (isBacklogTooLong() && !extra.isPending()) {
+            readSnapshotRevision();
+            if (isBacklogTooLong()) {
+                extra.want("a restore would have to replay too many changes");
+            }
+        }
+    }
+
+    private boolean isBacklogTooLong() {
+        return Backlog.isTooLongToReplay(revision() - snapshotRevision, bytesSinceSnapshot);
+    }
+
+    /** Gives up the revisions that follow, up to a snapshot. */
+    void writeGap(String because, long ofMember, Instant now, int rank) throws IOException {
+        readSnapshotRevision();
+        long last = Backlog.endOfGap(revision(), snapshotRevision, ofMember);
+        if (last <= revision()) {
+            return;
+        }
+        ChangeFile gap = new ChangeFile(revision() + 1, last, now, rank, true);
+        files.writeGap(gap, because);
+        log.warn(
+                "revisions {} to {} are not recorded, because {}. No moment between them can be restored",
+                gap.first(),
+                last,
+                because);
+        newest = Optional.of(gap);
+        if (last > snapshotRevision) {
+            extra.want("the recorded changes have a gap");
+        }
+    }
+
+    /** Whether a node to which this one yields has saved some of the same changes, or later ones. */
+    boolean hasRival(RecorderTurn turn, ChangeFile own) throws IOException {
+        return files.lastAfter(own.first() - 1, file -> !file.equals(own) && turn.yieldsTo(file))
+                .isPresent();
+    }
+}

@@ -1,0 +1,28 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.model.ClusterId;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+
+/** What the recorder of changes asks a member. All methods block, and fail with an {@link EtcdException}. */
+public interface ChangeSource {
+    /** Whose data the member has, and how far. It needs no quorum to say that. */
+    record Position(ClusterId cluster, long revision) {}
+
+    Position position();
+
+    /** Watches all keys, beginning with the changes of this revision. */
+    Watch watch(ClusterId cluster, long revision);
+
+    /** The seconds that a lease was granted for; empty if it has ended. */
+    OptionalLong timeToLive(long lease);
+
+    /** A number that changes with the users and roles, and when authentication is switched on or off. */
+    long usersVersion();
+
+    /** Does not block. See {@link HttpEtcdClient#hash}. */
+    CompletionStage<HttpEtcdClient.KeysHash> hash(long revision);
+
+    /** Begins to read a snapshot. */
+    MemberSnapshot snapshot();
+}

@@ -1,0 +1,43 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Endpoint;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+
+/** The changes of the member at an endpoint. */
+public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implements ChangeSource {
+    @Override
+    public Position position() {
+        MembersApi.Status status = EtcdException.await(client.read(member, V3Api::status));
+        return new Position(status.cluster(), status.revision());
+    }
+
+    @Override
+    public Watch watch(ClusterId cluster, long revision) {
+        return EtcdException.await(client.read(
+                member, api -> api.token().thenCompose(token -> Watch.start(api, cluster, revision, token))));
+    }
+
+    @Override
+    public OptionalLong timeToLive(long lease) {
+        return EtcdException.await(client.read(member, api -> api.timeToLive(lease)));
+    }
+
+    /** The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
+    @Override
+    public long usersVersion() {
+        long revision = EtcdException.await(client.metrics(member)).authRevision();
+        return 2 * revision + (EtcdException.await(client.read(member, V3Api::requiresLogin)) ? 1 : 0);
+    }
+
+    @Override
+    public CompletionStage<HttpEtcdClient.KeysHash> hash(long revision) {
+        return client.hash(member, revision);
+    }
+
+    @Override
+    public MemberSnapshot snapshot() {
+        return EtcdException.await(client.snapshot(member));
+    }
+}

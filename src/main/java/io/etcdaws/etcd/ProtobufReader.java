@@ -1,0 +1,100 @@
+package io.etcdaws.etcd;
+
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.pekko.util.ByteString;
+
+/** Reads one message of protocol buffers from a stream, field by field. Only the field that is asked for is in memory. */
+public final class ProtobufReader {
+    private static final int NUMBER = 0;
+    private static final int BYTES = 2;
+
+    private final InputStream in;
+    private long left;
+    private int field;
+    private long value;
+    private long unread;
+    private Optional<ProtobufReader> inner = Optional.empty();
+
+    public ProtobufReader(InputStream in, long length) {
+        this.in = in;
+        this.left = length;
+    }
+
+    public static ProtobufReader of(ByteBuffer message) {
+        byte[] bytes = new byte[message.remaining()];
+        message.duplicate().get(bytes);
+        return new ProtobufReader(new ByteArrayInputStream(bytes), bytes.length);
+    }
+
+    /** Skips the rest of the present field, and returns whether there is another one. */
+    public boolean next() throws IOException {
+        skipField();
+        if (left == 0) {
+            return false;
+        }
+        long key = varint();
+        field = (int) (key >>> 3);
+        value = varint();
+        unread = (key & 7) == BYTES ? value : 0;
+        left -= unread;
+        if (((key & 7) != NUMBER && (key & 7) != BYTES) || unread < 0 || left < 0) {
+            throw new IOException("it is no message of etcd");
+        }
+        return true;
+    }
+
+    private void skipField() throws IOException {
+        if (inner.isPresent()) {
+            inner.get().skipField();
+            unread = inner.get().left;
+            inner = Optional.empty();
+        }
+        in.skipNBytes(unread);
+        unread = 0;
+    }
+
+    public int field() {
+        return field;
+    }
+
+    /** The field's number, or the length of its bytes. */
+    public long number() {
+        return value;
+    }
+
+    public ByteString bytes() throws IOException {
+        byte[] bytes = new byte[Math.toIntExact(unread)];
+        if (in.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+            throw new EOFException("it ends within a message");
+        }
+        unread = 0;
+        return ByteString.fromArrayUnsafe(bytes);
+    }
+
+    /** The field as a message, which can be read until the next call of {@link #next}. */
+    public ProtobufReader message() {
+        inner = Optional.of(new ProtobufReader(in, unread));
+        return inner.get();
+    }
+
+    private long varint() throws IOException {
+        long number = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            int next = in.read();
+            if (next < 0) {
+                throw new EOFException("it ends within a message");
+            }
+            left--;
+            number |= (long) (next & 0x7f) << shift;
+            if (next < 0x80) {
+                return number;
+            }
+        }
+        throw new IOException("it is no message of etcd");
+    }
+}

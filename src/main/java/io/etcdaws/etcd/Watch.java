@@ -1,0 +1,110 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.model.ClusterId;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.util.ByteString;
+
+/** All changes of a member's keys from a revision on, in their order. etcd waits while they are not read. For one thread, but any may close it. */
+public final class Watch implements Closeable {
+    /** The connection ends before that if it is idle. */
+    private static final Duration LONGEST_SILENCE = Connection.LONGER_THAN_ANY_DEADLINE.multipliedBy(2);
+
+    /** As the first key and as the end of a range, it means all keys. */
+    private static final ByteString ALL = ByteString.fromInts(0);
+
+    /** The member has deleted that part of its history. */
+    public static final class Compacted extends IOException {
+        private final long revision;
+
+        Compacted(long revision) {
+            super("etcd has compacted its history up to revision " + revision);
+            this.revision = revision;
+        }
+
+        public long revision() {
+            return revision;
+        }
+    }
+
+    public interface Listener {
+        void changed(KeyChange change) throws IOException;
+    }
+
+    private final DataInputStream answers;
+    private final ClusterId cluster;
+
+    Watch(InputStream answers, ClusterId cluster) {
+        this.answers = new DataInputStream(new BufferedInputStream(answers, 64 * 1024));
+        this.cluster = cluster;
+    }
+
+    static CompletionStage<Watch> start(V3Api api, ClusterId cluster, long revision, Optional<String> token) {
+        // Without fragments, one answer can have a thousand revisions.
+        ProtobufWriter create = new ProtobufWriter()
+                .bytes(1, ALL)
+                .bytes(2, ALL)
+                .number(3, revision)
+                .number(8, 1);
+        return new GrpcCall(api.conversation().connections(), api.baseUrl(), "Watch/Watch", LONGEST_SILENCE)
+                .start(new ProtobufWriter().message(1, create), token, ClientTransport.TCP())
+                .thenApply(answers -> new Watch(answers, cluster));
+    }
+
+    /**
+     * Waits for etcd's next answer, and passes its changes on.
+     *
+     * @return whether the last revision is complete. Otherwise the next answer continues it
+     */
+    public boolean read(Listener listener) throws IOException {
+        answers.readByte();
+        ProtobufReader answer = new ProtobufReader(answers, Integer.toUnsignedLong(answers.readInt()));
+        boolean fragment = false;
+        Optional<String> cancelled = Optional.empty();
+        while (answer.next()) {
+            switch (answer.field()) {
+                case 1 -> requireCluster(answer.message());
+                case 4 -> cancelled = Optional.of("it gave no reason");
+                case 5 -> throw new Compacted(answer.number());
+                case 6 -> cancelled = Optional.of(answer.bytes().utf8String());
+                case 7 -> fragment = true;
+                case 11 -> readEvent(answer.message(), listener);
+                default -> {}
+            }
+        }
+        if (cancelled.isPresent()) {
+            throw Refusals.of(new HttpReply(
+                    "etcd has ended the watch", 200, Optional.empty(), Optional.empty(), cancelled.get()));
+        }
+        return !fragment;
+    }
+
+    private void requireCluster(ProtobufReader header) throws IOException {
+        while (header.next()) {
+            if (header.field() == 1 && !new ClusterId(header.number()).equals(cluster)) {
+                throw new IOException("the member does not belong to cluster " + cluster + " any more");
+            }
+        }
+    }
+
+    /** The event's type is not needed: a deletion has no version. */
+    private static void readEvent(ProtobufReader event, Listener listener) throws IOException {
+        while (event.next()) {
+            if (event.field() == 2) {
+                listener.changed(KeyChange.read(event.message()));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        answers.close();
+    }
+}

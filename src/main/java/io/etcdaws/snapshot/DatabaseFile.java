@@ -1,0 +1,137 @@
+package io.etcdaws.snapshot;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAccumulator;
+
+/** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. */
+public final class DatabaseFile implements Closeable {
+    private static final int PAGE_HEADER_BYTES = 16;
+    private static final int ELEMENT_BYTES = 16;
+    private static final int BRANCH = 1;
+    private static final int LEAF = 2;
+
+    /** A bucket's value begins with its root page and a counter. Without a root page, its only leaf follows. */
+    private static final int BUCKET_HEADER_BYTES = 16;
+
+    private static final int LARGEST_COPIED_BYTES = 1024 * 1024;
+
+    /** No tree is that deep, so the pages form a loop. */
+    private static final int DEEPEST = 64;
+
+    /** The revision of an empty database. */
+    private static final long FIRST_REVISION = 1;
+
+    /** Receives the entries of a bucket in the order of their keys. */
+    public interface Visitor {
+        /** Returns whether it wants the next one. */
+        boolean visit(ByteBuffer key, ByteBuffer value) throws IOException;
+    }
+
+    private final Path file;
+    private final FileChannel channel;
+    private final Bbolt.Root root;
+
+    public DatabaseFile(Path file) throws IOException {
+        this.file = file;
+        this.root = Bbolt.root(file).orElseThrow(() -> damaged(file));
+        this.channel = FileChannel.open(file);
+    }
+
+    /** The revision that etcd has when it starts with this file. A compaction may have removed the last change. */
+    public long revision() throws IOException {
+        LongAccumulator highest = new LongAccumulator(Math::max, FIRST_REVISION);
+        visit("key", true, (key, value) -> {
+            highest.accumulate(key.getLong(0));
+            return false;
+        });
+        visit("meta", (key, value) -> {
+            if (StandardCharsets.ISO_8859_1.decode(key).toString().endsWith("CompactRev")) {
+                highest.accumulate(value.getLong(0));
+            }
+            return true;
+        });
+        return highest.get();
+    }
+
+    /** Visits a bucket, such as {@code key} or {@code alarm}. One that does not exist is empty. */
+    public void visit(String bucket, Visitor visitor) throws IOException {
+        visit(bucket, false, visitor);
+    }
+
+    private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
+        ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
+        try {
+            walk(page(root.page()), false, 0, (name, value) -> {
+                if (name.equals(wanted)) {
+                    long top = value.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
+                    ByteBuffer inline = value.slice(BUCKET_HEADER_BYTES, value.limit() - BUCKET_HEADER_BYTES);
+                    walk(top == 0 ? inline : page(top), backwards, 0, visitor);
+                }
+                return true;
+            });
+        } catch (IndexOutOfBoundsException e) {
+            throw damaged(file);
+        }
+    }
+
+    private boolean walk(ByteBuffer page, boolean backwards, int depth, Visitor visitor) throws IOException {
+        int kind = page.order(ByteOrder.LITTLE_ENDIAN).getShort(8);
+        int count = Short.toUnsignedInt(page.getShort(10));
+        if ((kind != BRANCH && kind != LEAF) || depth == DEEPEST) {
+            throw damaged(file);
+        }
+        for (int done = 0; done < count; done++) {
+            int element = PAGE_HEADER_BYTES + ELEMENT_BYTES * (backwards ? count - 1 - done : done);
+            boolean goesOn = kind == BRANCH
+                    ? walk(page(page.getLong(element + 8)), backwards, depth + 1, visitor)
+                    : visitEntry(page, element, visitor);
+            if (!goesOn) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean visitEntry(ByteBuffer leaf, int element, Visitor visitor) throws IOException {
+        int key = element + leaf.getInt(element + 4);
+        int keyBytes = leaf.getInt(element + 8);
+        return visitor.visit(leaf.slice(key, keyBytes), leaf.slice(key + keyBytes, leaf.getInt(element + 12)));
+    }
+
+    /** A page with those that it overflows into. A large one is mapped, because the heap may be too small for it. */
+    private ByteBuffer page(long id) throws IOException {
+        long start = id * root.pageBytes();
+        ByteBuffer page = ByteBuffer.allocate(root.pageBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        if (start <= 0 || channel.read(page, start) < root.pageBytes() || page.getLong(0) != id) {
+            throw damaged(file);
+        }
+        long bytes = (Integer.toUnsignedLong(page.getInt(12)) + 1) * root.pageBytes();
+        if (start + bytes > channel.size() || bytes > Integer.MAX_VALUE) {
+            throw damaged(file);
+        }
+        if (bytes == root.pageBytes()) {
+            return page;
+        }
+        if (bytes > LARGEST_COPIED_BYTES) {
+            return channel.map(FileChannel.MapMode.READ_ONLY, start, bytes);
+        }
+        ByteBuffer whole = ByteBuffer.allocate((int) bytes);
+        channel.read(whole, start);
+        return whole;
+    }
+
+    private static DamagedSnapshot damaged(Path file) {
+        return new DamagedSnapshot(file.toString(), "a page of its database is not valid");
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}
