@@ -200,14 +200,22 @@ public final class Restoring {
                         .isPresent())
                 .map(Describe::instance)
                 .toList();
-        return unclear.size()
-                        >= ClusterView.quorumOf(observation.group().expected().size())
-                ? Optional.of(refuse(
+        if (unclear.size() < ClusterView.quorumOf(observation.group().expected().size())) {
+            return Optional.empty();
+        }
+        String why = "the old cluster may still be running, because most nodes do not answer or reject this node: "
+                + String.join(", ", unclear);
+        // A node that rejects this one does not hang, and may well serve.
+        return Optional.of(observation
+                .otherInstances()
+                .flatMap(instance -> observation.etcdOn(instance).filter(Rejected.class::isInstance).stream()
+                        .map(state -> instance.id() + " " + state.describe()))
+                .findFirst()
+                .map(rejection -> refuse(UnreadableMembers.FIX, why + ". " + rejection))
+                .orElseGet(() -> refuse(
                         "wait until they have started, and check the network between them and this node. If they hang,"
                                 + " terminate them. To restore although their data will be lost, add --replace",
-                        "the old cluster may still be running, because most nodes do not answer or reject this node: "
-                                + String.join(", ", unclear)))
-                : Optional.empty();
+                        why)));
     }
 
     /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */

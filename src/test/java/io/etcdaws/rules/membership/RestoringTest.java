@@ -138,6 +138,16 @@ class RestoringTest {
     }
 
     @Test
+    void nodesThatRejectThisOneAreNotToBeTerminated() {
+        Scene scene = scene("b", "c").peer("b", "rejected").peer("c", "rejected");
+
+        var refusal = Restoring.mayBegin(scene.observation(), false).orElseThrow();
+
+        assertTrue(refusal.reason().why().endsWith("i-0000000b gives no usable answer: certificate required"));
+        assertEquals(UnreadableMembers.FIX, refusal.fix());
+    }
+
+    @Test
     void aClusterIsLostOnlyWhenItHasHadTimeToRecover() {
         Observation seen = scene("b").observation();
         assertFalse(Restoring.isLost(seen.now().minusSeconds(14), seen));
