@@ -47,9 +47,12 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
      */
     public static boolean goesBack(boolean replace, boolean wentBack, Observation seen) {
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
-        boolean corrupt = seen.peers(PeerState.Serving.class)
+        return replace && (ClusterFinder.find(seen).serves() || isCorrupt(seen) || (wentBack && underWay));
+    }
+
+    private static boolean isCorrupt(Observation seen) {
+        return seen.peers(PeerState.Serving.class)
                 .anyMatch(member -> member.database().corrupt());
-        return replace && (ClusterFinder.find(seen).serves() || corrupt || (wentBack && underWay));
     }
 
     /** The newest data that this node can get; only snapshots count if the operator wants to go back. */
@@ -115,6 +118,11 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         newerThan(chosen).forEach(newer -> lines.add(lost + newer));
         if (wish.goesBack() && newerThan(chosen).findAny().isEmpty()) {
             lines.add("The cluster serves. Whatever it has that is not in this data will be lost");
+        }
+        if (chosen.kind() == Kind.DATABASE && isCorrupt(seen)) {
+            lines.add(
+                    "etcd has the alarm CORRUPT, so this may be the corrupt copy. To go back to the latest snapshot instead,"
+                            + " run: etcd-aws snapshot restore latest --replace");
         }
         List<Instance> unread = known.unreadInstances(chosen, seen);
         if (!unread.isEmpty()) {

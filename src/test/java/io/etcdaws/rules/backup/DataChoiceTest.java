@@ -137,10 +137,12 @@ class DataChoiceTest {
     void replaceTakesNoDataThatMayBeCorrupt() {
         Candidate snapshot = snapshot(10);
         PeerState.Serving own = Samples.serving(CLUSTER, A.id(), MEMBERS, Optional.of(A.id()), false, false);
-        running(1, own.at(10, new Database(1, 1, false, true)), 60);
+        Candidate doubtful = running(1, own.at(10, new Database(1, 1, false, true)), 60);
+        assertTrue(warnings(doubtful).contains("this may be the corrupt copy"));
         replace = true;
 
         assertRestores(snapshot);
+        assertFalse(warnings(snapshot).contains("corrupt"));
     }
 
     @Test
