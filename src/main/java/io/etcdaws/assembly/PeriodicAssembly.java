@@ -188,6 +188,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
                 InstantSource.system(),
                 clock,
                 settings.snapshots().interval(),
+                settings.changes().retention(),
                 new LocalDrill(client, settings.etcd()::endpoint),
                 this::report);
         var keeper = context.spawn(SnapshotKeeper.create(parts), "snapshot-keeper", SnapshotKeeper.dispatcher());

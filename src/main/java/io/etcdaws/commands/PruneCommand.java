@@ -8,18 +8,20 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.snapshot.Catalog;
+import io.etcdaws.snapshot.Pruning;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Deletes old snapshots. */
 final class PruneCommand implements Change<PruneCommand.Plan> {
-    record Plan(List<SnapshotId> unneeded, Catalog catalog, Snapshots snapshots) {}
+    record Plan(Pruning pruning, List<Pruning.Changes> changes) {}
+
+    private record Unneeded(List<String> unneeded, List<Pruning.Changes> unneededChanges) {}
+
+    private record Deleted(List<String> deleted, List<Pruning.Changes> deletedChanges) {}
 
     @Override
     public Usage usage() {
@@ -27,6 +29,9 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
                         "snapshot prune",
                         "Delete the group's snapshots that are no longer needed: all but those of the last"
                                 + " 24 hours, one a day for 7 days, one a week for 4 weeks, and the newest three.")
+                .withDetails(
+                        "Also deletes the recorded changes that are older than changes.retention. The snapshots of that"
+                                + " time stay, and the last one before it.")
                 .withOptions(Options.CONFIG, Options.TIMEOUT)
                 .ignoring(Options.ONCE, Options.FORCE_NEW_CLUSTER)
                 .withExample("snapshot prune --dry-run", "List what would be deleted.");
@@ -36,31 +41,39 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
     public Plan plan(Session session) throws CommandFailed, IOException {
         ClusterAccess cluster = session.cluster();
         Snapshots snapshots = cluster.snapshots(cluster.snapshotLocation(), cluster.observe());
-        Instant now = snapshots.now();
-        Catalog catalog = snapshots.catalog();
-        return new Plan(snapshots.unneeded(catalog, now), catalog, snapshots);
+        Pruning pruning = new Pruning(snapshots, session.settings().changes().retention(), snapshots.now());
+        return new Plan(pruning, pruning.unneededChanges());
     }
 
     @Override
     public Report describe(Plan plan) {
-        List<String> ids = plan.unneeded().stream().map(SnapshotId::toString).toList();
-        Report report = Report.of(ids.stream().map(id -> "would delete " + id).toList(), Map.of("unneeded", ids));
-        return plan.catalog().problem().map(report::failing).orElse(report);
+        List<String> ids = plan.pruning().unneededSnapshots().stream()
+                .map(SnapshotId::toString)
+                .toList();
+        List<String> lines = Stream.concat(plan.changes().stream().map(Pruning.Changes::toString), ids.stream())
+                .map(it -> "would delete " + it)
+                .toList();
+        Report report = Report.of(lines, new Unneeded(ids, plan.changes()));
+        return plan.pruning().problem().map(report::failing).orElse(report);
     }
 
     @Override
     public Report apply(Plan plan, Session session) {
-        List<String> deleted = new ArrayList<>();
-        Optional<IOException> problem = plan.catalog().problem();
+        Deleted done = new Deleted(new ArrayList<>(), new ArrayList<>());
         try {
-            plan.snapshots().delete(plan.unneeded(), id -> {
-                deleted.add(id.toString());
-                session.say("deleted " + id);
-            });
+            plan.pruning()
+                    .delete(
+                            id -> {
+                                done.deleted().add(id.toString());
+                                session.say("deleted " + id);
+                            },
+                            changes -> {
+                                done.deletedChanges().add(changes);
+                                session.say("deleted " + changes);
+                            });
+            return Report.of("", done);
         } catch (IOException e) {
-            problem = Optional.of(e);
+            return Report.of("", done).failing(e);
         }
-        Report report = Report.of("", Map.of("deleted", deleted));
-        return problem.map(report::failing).orElse(report);
     }
 }

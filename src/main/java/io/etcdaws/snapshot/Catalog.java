@@ -45,10 +45,8 @@ public record Catalog(List<Snapshot> readable, List<Unreadable> unreadable, Map<
         return readable.stream().collect(Collectors.toMap(Snapshot::id, Snapshot::revision));
     }
 
-    void requireAllReadable() throws IOException {
-        Optional<IOException> problem = problem();
-        if (problem.isPresent()) {
-            throw problem.get();
-        }
+    /** The clusters that have a readable snapshot, the latest first. */
+    public List<ClusterId> clusters() {
+        return readable.stream().map(it -> it.id().cluster()).distinct().toList();
     }
 }

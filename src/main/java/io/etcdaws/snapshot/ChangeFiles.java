@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
@@ -70,6 +71,16 @@ public final class ChangeFiles {
             return true;
         });
         return last.get();
+    }
+
+    /** Whether the cluster has any. */
+    public boolean exist() throws IOException {
+        AtomicBoolean found = new AtomicBoolean();
+        visitAfter(0, file -> {
+            found.set(true);
+            return false;
+        });
+        return found.get();
     }
 
     public InputStream open(ChangeFile file) throws IOException {

@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.SnapshotPoint;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,10 @@ public record Snapshot(
             String etcdVersion,
             List<SnapshotMember> members) {
         this(id, takenAt, revision, size, sha256, etcdVersion, members, false);
+    }
+
+    public SnapshotPoint point() {
+        return new SnapshotPoint(id, takenAt, revision);
     }
 
     /** As it is kept. */

@@ -53,6 +53,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
      * @param clock the wall clock
      * @param monotonic a clock that never steps
      * @param interval how often one is saved
+     * @param retention how far back any moment stays restorable
      * @param drill tries a restore once a week
      * @param backups receives the state after each attempt
      */
@@ -63,6 +64,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
             InstantSource clock,
             InstantSource monotonic,
             Duration interval,
+            Duration retention,
             Drill drill,
             Consumer<Backups> backups) {}
 
@@ -199,7 +201,10 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     private void prune(Snapshots snapshots, Instant now) {
         Optional<String> reason = Optional.empty();
         try {
-            snapshots.prune(now, id -> log.info("deleted snapshot {}, which is no longer needed", id));
+            new Pruning(snapshots, parts.retention(), now)
+                    .delete(
+                            id -> log.info("deleted snapshot {}, which is no longer needed", id),
+                            changes -> log.info("deleted {}, which are no longer needed", changes));
         } catch (IOException e) {
             reason = Optional.of(String.valueOf(e.getMessage()));
         }

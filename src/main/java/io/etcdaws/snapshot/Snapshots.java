@@ -150,7 +150,8 @@ public final class Snapshots {
                 .findFirst();
     }
 
-    Optional<Snapshot> readable(SnapshotId id) {
+    /** The description of a snapshot; empty if there is none that can be read. */
+    public Optional<Snapshot> readable(SnapshotId id) {
         try {
             return find(id);
         } catch (IOException e) {
@@ -268,8 +269,8 @@ public final class Snapshots {
                 : Optional.empty();
     }
 
-    /** The snapshots that are no longer needed. */
-    public List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
+    /** The snapshots that are no longer needed, unless recorded changes build on them: see {@link Pruning}. */
+    List<SnapshotId> unneeded(Catalog catalog, Instant now) throws IOException {
         List<SnapshotId> notUnderstood = Stream.concat(
                         catalog.unreadable().stream().map(Catalog.Unreadable::id), ids(Snapshots::isUnknown))
                 .toList();
@@ -278,20 +279,13 @@ public final class Snapshots {
                 .toList();
     }
 
-    /** Deletes the snapshots that are no longer needed. Fails at the end if some could not be deleted or read. */
-    public void prune(Instant now, Consumer<SnapshotId> deleted) throws IOException {
-        Catalog catalog = catalog();
-        delete(unneeded(catalog, now), deleted);
-        catalog.requireAllReadable();
-    }
-
     /**
      * Deletes snapshots. One that cannot be deleted, for example because of a bucket policy, does not keep the others.
      *
      * @param deleted receives each one that was deleted
      * @throws IOException at the end, if some could not be deleted
      */
-    public void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
+    void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
         for (SnapshotId id : unneeded) {
             try {

@@ -57,6 +57,7 @@ class SnapshotKeeperTest {
                 () -> now.plus(clockAhead),
                 () -> now,
                 Duration.ofMinutes(30),
+                Duration.ofHours(24),
                 this::drill,
                 told::add)));
     }

@@ -327,7 +327,7 @@ class SnapshotsTest {
         write(store, "group/" + unfinished + ".db.gz", "its node may be about to write the description");
 
         List<SnapshotId> deleted = new ArrayList<>();
-        snapshots.prune(ID.at(), deleted::add);
+        prune(deleted);
 
         assertEquals(List.of(abandoned, new SnapshotId(ID.cluster(), ID.at().minus(Duration.ofDays(300)))), deleted);
         assertTrue(store.list("").contains("group/" + unfinished + ".db.gz"));
@@ -366,8 +366,8 @@ class SnapshotsTest {
         assertThrows(IOException.class, () -> snapshots.find(ID));
 
         List<SnapshotId> deleted = new ArrayList<>();
-        String message = String.valueOf(assertThrows(IOException.class, () -> snapshots.prune(ID.at(), deleted::add))
-                .getMessage());
+        String message = String.valueOf(
+                assertThrows(IOException.class, () -> prune(deleted)).getMessage());
         assertTrue(message.contains(ID + ending + ": ") && message.contains(said), message);
         assertEquals(List.of(saved.get(4).id()), deleted);
         assertEquals(10, store.list("").size());
@@ -397,9 +397,13 @@ class SnapshotsTest {
         Files.createDirectories(locked.resolve("not empty"));
         List<SnapshotId> deleted = new ArrayList<>();
 
-        assertThrows(IOException.class, () -> snapshots.prune(ID.at(), deleted::add));
+        assertThrows(IOException.class, () -> prune(deleted));
 
         assertEquals(List.of(saved.get(4)), deleted);
+    }
+
+    private void prune(List<SnapshotId> deleted) throws IOException {
+        new Pruning(snapshots, Duration.ofHours(24), ID.at()).delete(deleted::add, changes -> {});
     }
 
     private static Snapshot save(Snapshots in, byte[] content, int daysAgo) throws IOException {

@@ -65,7 +65,7 @@ public final class Retention {
     }
 
     /** A cluster's own newest snapshot, or the group's once the cluster is replaced for good. */
-    private static Instant countedFrom(List<SnapshotId> ofCluster, Collection<SnapshotId> all) {
+    static Instant countedFrom(List<SnapshotId> ofCluster, Collection<SnapshotId> all) {
         Instant own = newest(ofCluster);
         Instant ofGroup = newest(all);
         boolean replaced = all.stream()
