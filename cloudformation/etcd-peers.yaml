@@ -1097,8 +1097,8 @@ Resources:
     Condition: HasBackupAlarm
     Properties:
       AlarmDescription: >-
-        Snapshots are missing, or a restore drill failed. If the nodes are lost now, you may be unable to restore the
-        data. On a node, run "journalctl -u etcd-aws | grep snapshot".
+        Snapshots or recorded changes are missing, or a restore drill failed. If the nodes are lost now, you may be unable
+        to restore the data. On a node, run "etcd-aws doctor".
       Namespace: etcd-aws
       MetricName: BackedUp
       Dimensions: [{ Name: Group, Value: !Ref Group }]

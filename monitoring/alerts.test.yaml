@@ -95,6 +95,17 @@ tests:
     promql_expr_test:
       - { expr: *firing, eval_time: 1441m, exp_samples: [{ labels: '{alertname="EtcdSnapshotTooOld"}', value: 1 }] }
 
+  - name: the recording of the changes is behind on one node, and then has a gap on another
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'etcd_aws_condition{group="etcd", instance="i-1", kind="recording_behind"}', values: 1x20 0x10 }
+      - { series: 'etcd_aws_condition{group="etcd", instance="i-2", kind="recording_gap"}', values: 0x20 1x10 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 4m, exp_samples: [] }
+      - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="EtcdChangesNotBackedUp"}', value: 1 }] }
+      - { expr: *firing, eval_time: 25m, exp_samples: [{ labels: '{alertname="EtcdChangesNotBackedUp"}', value: 1 }] }
+
   - name: a snapshot cannot be restored
     interval: 1m
     input_series:

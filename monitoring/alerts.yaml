@@ -55,7 +55,7 @@ groups:
           runbook_url: docs/alerts.md#rounds-fail
 
       - alert: EtcdNeedsAttention
-        expr: max by (group, kind) (etcd_aws_condition{kind!~"backups_failing|drill_failed"}) == 1
+        expr: max by (group, kind) (etcd_aws_condition{kind!~"backups_failing|drill_failed|recording_behind|recording_gap"}) == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -75,6 +75,16 @@ groups:
             No new snapshots of the etcd cluster {{ $labels.group }} are saved. If the cluster is lost now, all writes since the
             last snapshot are lost.
           runbook_url: docs/alerts.md#backups-fail
+
+      - alert: EtcdChangesNotBackedUp
+        expr: max by (group) (etcd_aws_condition{kind=~"recording_behind|recording_gap"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            The latest changes of the etcd cluster {{ $labels.group }} may not be restorable: their recording is behind, fails,
+            or has a gap.
+          runbook_url: docs/alerts.md#changes-are-not-backed-up
 
       - alert: EtcdRestoreDrillFailed
         expr: max by (group) (etcd_aws_condition{kind="drill_failed"}) == 1

@@ -39,6 +39,7 @@ class DocumentationTest {
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
+        metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));
         metrics.backups(
                 Backups.after(Samples.T0, Duration.ofHours(1), "s3://b", newest, Optional.empty(), Optional.empty()));
 

@@ -27,6 +27,8 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.Policy;
 import io.etcdaws.model.Policy.JoinAs;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.backup.Restorable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -174,5 +176,17 @@ public final class Samples {
 
     private static String name(int number) {
         return "i-0000000" + Integer.toHexString(9 + number);
+    }
+
+    /** Two spans around a gap. */
+    public static RecordingHealth recording(Duration behind) {
+        List<Restorable.Span> spans = List.of(
+                new Restorable.Span(T0, T0.plusSeconds(60), 1, 50),
+                new Restorable.Span(T0.plusSeconds(120), T0.plusSeconds(180), 90, 99));
+        return new RecordingHealth(
+                Duration.ofSeconds(5),
+                Optional.of(behind),
+                Optional.empty(),
+                Optional.of(new Restorable(spans, false)));
     }
 }

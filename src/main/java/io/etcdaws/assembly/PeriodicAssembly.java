@@ -3,6 +3,7 @@ package io.etcdaws.assembly;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.changes.ChangeRecorder;
+import io.etcdaws.changes.RecordingWatcher;
 import io.etcdaws.config.Overrides;
 import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.Credentials;
@@ -29,6 +30,7 @@ import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.snapshot.ImmediateSnapshot;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotKeeper;
@@ -46,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -199,20 +202,33 @@ final class PeriodicAssembly implements Assembly.Listeners {
         Optional<URI> location = settings.snapshots().location();
         Optional<Duration> interval = settings.changes().interval();
         if (location.isEmpty() || interval.isEmpty()) {
+            report(Optional.empty());
             return RoundListener.NONE;
         }
         ActorSystem<?> system = context.getSystem();
+        Function<Observation, SnapshotStore> store =
+                seen -> SnapshotStores.open(location.get(), settings, seen, system);
+        RecordingWatcher.Parts watching = new RecordingWatcher.Parts(
+                store, interval.get(), clock, RecordingWatcher::inOwnThread, health -> report(Optional.of(health)));
+        var watcher = context.spawn(RecordingWatcher.create(watching), "recording-watcher");
         ChangeRecorder.Parts parts = new ChangeRecorder.Parts(
-                seen -> SnapshotStores.open(location.get(), settings, seen, system),
+                store,
                 seen -> new HttpChangeSource(
                         client, settings.etcd().endpoint(seen.self().address())),
                 interval.get(),
                 settings.snapshots().interval(),
                 InstantSource.system(),
                 clock,
-                state -> log.trace("{}", state));
+                state -> watcher.tell(new RecordingWatcher.Reported(state)));
         var recorder = context.spawn(ChangeRecorder.create(parts), "change-recorder", ChangeRecorder.dispatcher());
-        return RoundListener.ofObservations(seen -> recorder.tell(new ChangeRecorder.Observed(seen)));
+        return RoundListener.all(List.of(
+                RoundListener.ofObservations(seen -> recorder.tell(new ChangeRecorder.Observed(seen))),
+                RoundListener.ofLatestObservation(seen -> watcher.tell(new RecordingWatcher.Observed(seen)))));
+    }
+
+    private void report(Optional<RecordingHealth> recording) {
+        metrics.recording(recording);
+        status.recording(recording);
     }
 
     private void report(Backups backups) {

@@ -18,6 +18,7 @@ import io.etcdaws.model.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.EarlierSnapshots;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -82,7 +83,8 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
                 connections,
                 backups.backups(),
                 backups.lastDrill(),
-                backups.earlier());
+                backups.earlier(),
+                backups.recording());
     }
 
     /** The metrics of the etcd at an address; empty if it does not report them. */
@@ -115,12 +117,16 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
         }
     }
 
-    private record BackupsSeen(Backups backups, Optional<Instant> lastDrill, Optional<EarlierSnapshots> earlier) {}
+    private record BackupsSeen(
+            Backups backups,
+            Optional<Instant> lastDrill,
+            Optional<EarlierSnapshots> earlier,
+            Optional<RecordingHealth> recording) {}
 
-    private BackupsSeen backups(Observation seen) {
+    private BackupsSeen backups(Observation seen) throws CredentialsException {
         Settings.SnapshotPart part = settings.snapshots();
         if (part.location().isEmpty()) {
-            return new BackupsSeen(Backups.NOT_CONFIGURED, Optional.empty(), Optional.empty());
+            return new BackupsSeen(Backups.NOT_CONFIGURED, Optional.empty(), Optional.empty(), Optional.empty());
         }
         URI location = part.location().get();
         Optional<SnapshotId> newest = Optional.empty();
@@ -128,6 +134,7 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
         Optional<String> problem = Optional.empty();
         Optional<String> failedDrill = Optional.empty();
         Optional<EarlierSnapshots> earlier = Optional.empty();
+        Optional<RecordingHealth> recording = Optional.empty();
         try {
             Snapshots snapshots = cluster.snapshots(location, seen);
             Instant now = snapshots.now(); // Also proves that this node may write.
@@ -138,12 +145,17 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
             lastDrill = snapshots.lastDrilled().map(SnapshotId::at);
             failedDrill = snapshots.failedDrill();
             earlier = snapshots.earlier(serving.map(it -> it.view().id()), seen.tag(), now);
+            if (newest.isPresent() && settings.changes().interval().isPresent()) {
+                recording = new RecordingFacts(settings, cluster, seen)
+                        .of(snapshots, newest.get().cluster());
+            }
         } catch (IOException e) {
             problem = Optional.of(String.valueOf(e.getMessage()));
         }
         return new BackupsSeen(
                 Backups.after(Instant.now(), part.interval(), location.toString(), newest, problem, failedDrill),
                 lastDrill,
-                earlier);
+                earlier,
+                recording);
     }
 }

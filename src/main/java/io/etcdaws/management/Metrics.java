@@ -15,6 +15,8 @@ import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.backup.Restorable;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Decision.Progress;
 import io.etcdaws.rules.membership.Rule;
@@ -67,6 +69,7 @@ public final class Metrics implements RoundListener {
     private volatile Optional<Observation> seen = Optional.empty();
     private volatile List<Condition> conditions = List.of();
     private volatile Optional<Backups> backups = Optional.empty();
+    private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
     private volatile boolean defaultToken;
     private volatile boolean ready;
@@ -96,6 +99,7 @@ public final class Metrics implements RoundListener {
                 "outcome");
         KINDS.forEach(kind -> OUTCOMES.forEach(outcome -> changes.initLabelValues(kind, outcome)));
         registerGauges();
+        registerRecordingGauges();
         Info.builder()
                 .name(PREFIX + "build_info")
                 .help("The version of etcd-aws.")
@@ -133,6 +137,33 @@ public final class Metrics implements RoundListener {
                 "file");
         gauge("leader", "Whether this node's member is the leader (1) or not (0).", at -> at.call(leads ? 1 : 0));
         gauge("ready", "Whether /health/ready answers yes (1) or no (0).", at -> at.call(ready ? 1 : 0));
+    }
+
+    private void registerRecordingGauges() {
+        gauge(
+                "recording_behind_seconds",
+                "How long this node's member has had a change that the backup lacks.",
+                at -> recording.flatMap(RecordingHealth::behind).ifPresent(behind -> at.call(seconds(behind))));
+        gauge(
+                "recording_gaps",
+                "Gaps in the recorded changes that are kept.",
+                at -> restorable().ifPresent(it -> at.call(it.gaps())));
+        gauge(
+                "restorable_from_timestamp_seconds",
+                "The begin of the last span in which any moment can be restored, in seconds since 1970.",
+                at -> restorable()
+                        .flatMap(Restorable::last)
+                        .ifPresent(it -> at.call((double) it.from().getEpochSecond())));
+        gauge(
+                "restorable_to_timestamp_seconds",
+                "The last change or snapshot of that span, in seconds since 1970.",
+                at -> restorable()
+                        .flatMap(Restorable::last)
+                        .ifPresent(it -> at.call((double) it.to().getEpochSecond())));
+    }
+
+    private Optional<Restorable> restorable() {
+        return recording.flatMap(RecordingHealth::restorable);
     }
 
     private void gauge(String name, String help, Consumer<GaugeWithCallback.Callback> values, String... labels) {
@@ -198,6 +229,11 @@ public final class Metrics implements RoundListener {
         backups = Optional.of(known);
     }
 
+    /** Empty if no changes are recorded. */
+    public void recording(Optional<RecordingHealth> known) {
+        recording = known;
+    }
+
     public void certificates(List<Expiry> inUse) {
         certificates = List.copyOf(inUse);
     }
@@ -252,6 +288,7 @@ public final class Metrics implements RoundListener {
 
     private int valueOf(String kind) {
         Stream<Condition> found = Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream());
+        found = Stream.concat(found, recording.flatMap(RecordingHealth::condition).stream());
         return found.anyMatch(condition -> lowerCase(condition.kind()).equals(kind)) ? 1 : 0;
     }
 

@@ -1,16 +1,21 @@
 package io.etcdaws.management;
 
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.backup.Restorable;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Decision.Progress;
 import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
+import io.etcdaws.view.RecordingView;
 import io.etcdaws.view.Severity;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -49,6 +54,27 @@ final class NodeView {
         Stream<PeerState> states = view.voters().stream().map(view::stateOf);
         long reached = states.filter(PeerState.MemberWithData.class::isInstance).count();
         return reached == 1 && view.voters().size() > 1;
+    }
+
+    static RecordingView recording(RecordingHealth health) {
+        return new RecordingView(
+                health.behind().orElse(Duration.ZERO).toSeconds(),
+                health.failure()
+                        .map(it -> new RecordingView.Failure(
+                                it.reason(), it.lasting().toSeconds()))
+                        .orElse(null),
+                health.condition()
+                        .filter(it -> it.kind() == Condition.Kind.RECORDING_BEHIND)
+                        .isPresent(),
+                health.restorable()
+                        .map(it -> it.spans().stream().map(NodeView::span).toList())
+                        .orElse(null),
+                health.restorable().filter(Restorable::endsInGap).isPresent());
+    }
+
+    private static RecordingView.Span span(Restorable.Span span) {
+        return new RecordingView.Span(
+                span.from().toString(), span.to().toString(), span.firstRevision(), span.lastRevision());
     }
 
     static String title(Observation seen) {

@@ -12,6 +12,7 @@ import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Reason;
 import io.etcdaws.view.Problem;
@@ -44,6 +45,7 @@ public final class Status implements RoundListener {
     private Optional<Round> last = Optional.empty();
     private Optional<Round> observed = Optional.empty();
     private Optional<Backups> backups = Optional.empty();
+    private Optional<RecordingHealth> recording = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
     private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
     private Optional<String> problem = Optional.empty();
@@ -87,6 +89,13 @@ public final class Status implements RoundListener {
         timeline.backups(known, clock.toWallClock(clock.instant()));
     }
 
+    /** Empty if no changes are recorded. */
+    public synchronized void recording(Optional<RecordingHealth> known) {
+        recording = known;
+        timeline.recording(known.flatMap(RecordingHealth::condition), clock.toWallClock(clock.instant()));
+        shown = Optional.empty();
+    }
+
     /** How large etcd's databases may become, in bytes. */
     public synchronized void quota(OptionalLong bytes) {
         quota = bytes;
@@ -109,6 +118,7 @@ public final class Status implements RoundListener {
         List<Condition> conditions =
                 new ArrayList<>(observed.map(Round::conditions).orElse(List.of()));
         backups.flatMap(Backups::condition).ifPresent(conditions::add);
+        recording.flatMap(RecordingHealth::condition).ifPresent(conditions::add);
         return conditions;
     }
 
@@ -124,6 +134,7 @@ public final class Status implements RoundListener {
                 observed.flatMap(Round::decision).map(NodeView::detail).orElse("The first round is not finished yet."),
                 problems(),
                 seen.map(it -> Cards.of(it, quota, expiry)).orElse(List.of()),
+                recording.map(NodeView::recording).orElse(null),
                 timeline.after(after));
     }
 
@@ -151,7 +162,7 @@ public final class Status implements RoundListener {
                 .flatMap(seen -> seen.continuity().notice());
     }
 
-    /** The same as JSON. Pages ask each second, so the answer is only made once per round. */
+    /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
     synchronized String viewJson(long after) {
         if (shown.filter(it -> it.after() == after).isEmpty()) {
             shown = Optional.of(new Shown(after, view(after).toJson() + "\n"));
@@ -176,6 +187,7 @@ public final class Status implements RoundListener {
         observed.flatMap(Round::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
+        recording.ifPresent(it -> json.add("recording", Json.tree(NodeView.recording(it))));
         json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
         json.add("changes", Json.tree(changes.stream().map(Audit::asJson).toList()));
         return Json.text(json);

@@ -28,6 +28,7 @@ final class Timeline {
     private Map<String, Card> cards = Map.of();
     private List<Condition> conditions = List.of();
     private List<Condition> ofBackups = List.of();
+    private Optional<Condition> ofRecording = Optional.empty();
     private Optional<SnapshotId> snapshot = Optional.empty();
     private String decision = "";
     private Headline headline = new Headline(Severity.BUSY, "Not known yet");
@@ -156,6 +157,14 @@ final class Timeline {
     void onChangeTried(Audit audit) {
         String text = audit.change() + ": " + audit.outcome().detail();
         journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
+    }
+
+    /** Follows the kind, because the reason may differ in every attempt. */
+    void recording(Optional<Condition> found, Instant now) {
+        if (!found.map(Condition::kind).equals(ofRecording.map(Condition::kind))) {
+            followConditions(ofRecording.stream().toList(), found.stream().toList(), now);
+            ofRecording = found;
+        }
     }
 
     void backups(Backups known, Instant now) {

@@ -42,6 +42,10 @@ public record Condition(Kind kind, String message, String fix) {
         NO_BACKUPS,
         /** The last good snapshot is too old. */
         BACKUPS_FAILING,
+        /** The latest changes have not reached the store for too long, or this node keeps failing to record them. */
+        RECORDING_BEHIND,
+        /** The latest changes cannot be restored, because no snapshot follows a gap. */
+        RECORDING_GAP,
         /** A snapshot could not be restored. */
         DRILL_FAILED
     }

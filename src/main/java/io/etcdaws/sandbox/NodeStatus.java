@@ -1,6 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.view.Problem;
+import io.etcdaws.view.RecordingView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,8 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param history the newest round first
  */
 record NodeStatus(
-        List<ReportedRound> history, @Nullable ReportedDecision decision, List<ReportedCondition> conditions) {
-    static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of());
+        List<ReportedRound> history,
+        @Nullable ReportedDecision decision,
+        List<ReportedCondition> conditions,
+        @Nullable RecordingView recording) {
+    static final NodeStatus NONE = new NodeStatus(List.of(), null, List.of(), null);
 
     record ReportedDecision(
             String why, List<String> evidence, @Nullable String fix) {}

@@ -6,15 +6,18 @@ import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Event;
 import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
+import io.etcdaws.view.RecordingView;
 import io.etcdaws.view.Severity;
 import io.etcdaws.view.View;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The state as the web page shows it. */
 final class SandboxView {
@@ -47,7 +50,32 @@ final class SandboxView {
                 state.nodes().stream().flatMap(SandboxView::detail).findFirst().orElse("");
         long now = System.currentTimeMillis();
         return new View(
-                "etcd-aws sandbox", run, now, headline, since.toEpochMilli(), detail, problems(), cards, events);
+                "etcd-aws sandbox",
+                run,
+                now,
+                headline,
+                since.toEpochMilli(),
+                detail,
+                problems(),
+                cards,
+                recording(),
+                events);
+    }
+
+    /** Of the node that knows the latest changes. */
+    private @Nullable RecordingView recording() {
+        return state.nodes().stream()
+                .flatMap(node -> Stream.ofNullable(node.status().recording()))
+                .max(Comparator.comparingLong(SandboxView::lastRevision))
+                .orElse(null);
+    }
+
+    private static long lastRevision(RecordingView recording) {
+        return Stream.ofNullable(recording.spans())
+                .flatMap(List::stream)
+                .mapToLong(RecordingView.Span::lastRevision)
+                .max()
+                .orElse(0);
     }
 
     /** What a node is about to do, or waits for. */

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the page shows, and the answer of {@code view.json}. Times are in milliseconds since 1970. The present time is in the
@@ -16,6 +17,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * @param checkedAt when the cluster was last checked, or 0
  * @param since when the headline became true
  * @param detail what happens now
+ * @param recording missing if no changes are recorded
  * @param events those that the page does not have yet, the oldest first
  */
 public record View(
@@ -27,6 +29,7 @@ public record View(
         String detail,
         List<Problem> problems,
         List<Card> cards,
+        @Nullable RecordingView recording,
         List<Event> events) {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 

@@ -88,6 +88,39 @@ function drawZones(cards) {
   });
 }
 
+/** The spans that can be restored, and the gaps between and after them. */
+function stretches(recording, now) {
+  const all = [];
+  const add = (name, mood, from, to, more = "") => {
+    const times = `from ${moment(new Date(from), new Date(now))} to ${to === now ? "now" : moment(new Date(to), new Date(now))}`;
+    all.push({ id: all.length, name, mood, to, length: Math.max(1, to - from), text: times + more });
+  };
+  for (const span of recording.spans ?? []) {
+    if (all.length > 0) add("Gap", "BAD", all.at(-1).to, Date.parse(span.from));
+    add("Any moment", "GOOD", Date.parse(span.from), Date.parse(span.to), `, revisions ${span.firstRevision} to ${span.lastRevision}`);
+  }
+  if (all.length > 0 && (recording.endsInGap || recording.late)) add(recording.endsInGap ? "Gap" : "Not saved", "BAD", all.at(-1).to, now);
+  return all;
+}
+
+function drawBackup(recording, now) {
+  set($("backup"), { hidden: !recording });
+  if (!recording) return;
+  const all = stretches(recording, now);
+  const behind = recording.behindSeconds > 0 ? `The backup is ${duration(1000 * recording.behindSeconds)} behind.` : "No change is waiting to be saved.";
+  setText($("behind"), all.length > 0 ? behind : recording.spans ? "Nothing yet: there is no snapshot." : "The store has not been read yet.");
+  set($("bar"), { hidden: all.length === 0 });
+  list($("bar"), () => document.createElement("div"), all, (stretch) => stretch.id, (element, stretch) => {
+    set(element.dataset, { mood: stretch.mood });
+    set(element, { title: `${stretch.name} ${stretch.text}` });
+    set(element.style, { flexGrow: String(stretch.length) });
+  });
+  list($("stretches"), "stretch", all, (stretch) => stretch.id, (element, stretch) => {
+    fill(element, stretch);
+    set(element.dataset, { mood: stretch.mood });
+  });
+}
+
 function drawEvent(event) {
   const element = make("event");
   fill(element, event);
@@ -128,6 +161,7 @@ function draw(view, now) {
   }
   drawHead(view, now);
   drawZones(view.cards);
+  drawBackup(view.recording, now);
   drawEvents(view);
   setText($("last"), lastChange ? `Last, ${duration(now - lastChange.at)} ago: ${lastChange.text}` : "");
 }

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +105,27 @@ final class DryRunTest {
 
         assertEquals("deleted c1/2020-02-01T000000Z\ndeleted c1/2020-01-01T000000Z\n", program.results());
         assertEquals(before - 4, files().size());
+    }
+
+    @Test
+    void listAndPruneIncludeTheRecordedChanges() throws IOException {
+        Path changes = Files.createDirectories(directory.resolve("@changes/etcd/c1"));
+        for (int revision = 3; revision <= 6; revision++) {
+            Instant at = Instant.parse("2020-0" + revision + "-01T00:00:00Z");
+            Files.createFile(changes.resolve(new ChangeFile(revision, revision, at, 0, false).toString()));
+        }
+        List<Path> before = files();
+
+        assertEquals(ExitCode.DONE, run("snapshot prune --dry-run"));
+        assertTrue(program.results().startsWith("would delete 2 files with the changes of c1 up to revision 4\n"));
+        assertEquals(before, files());
+
+        assertEquals(ExitCode.DONE, run("snapshot prune"));
+        assertEquals(ExitCode.DONE, run("snapshot list"));
+        assertEquals(
+                List.of(
+                        "changes of c1: restorable from 2020-04-01T00:00:00Z to 2020-06-01T00:00:00Z (revisions 4 to 6)"),
+                program.results().lines().skip(3).toList());
     }
 
     @Test

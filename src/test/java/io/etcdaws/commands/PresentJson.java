@@ -22,6 +22,7 @@ import io.etcdaws.reconcile.Round;
 import io.etcdaws.released.JsonShape;
 import io.etcdaws.released.Specimens;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.rules.doctor.Upgrade;
@@ -65,6 +66,7 @@ public final class PresentJson {
             status.ended(rounds.get(i % rounds.size()));
             status.onChangeTried(audits.get(i % audits.size()));
             status.backups(backups);
+            status.recording(Optional.of(Specimens.of(RecordingHealth.class).get(0)));
             status.problem(Optional.of(Specimens.TEXT));
             shape.add("/status", status.toJson());
         }

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
+import io.etcdaws.Samples;
 import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
 import io.etcdaws.etcd.ChangeOutcome.Refused;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +39,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MetricsTest {
     private final HandClock clock = new HandClock();
     private final Metrics metrics = new Metrics(clock, "1.2.3");
+
+    @Test
+    void showsHowFarTheBackupIsBehindAndItsLastSpan() {
+        metrics.recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
+
+        Map<String, Double> samples = scrape();
+        assertEquals(100, samples.get("etcd_aws_recording_behind_seconds"));
+        assertEquals(1, samples.get("etcd_aws_recording_gaps"));
+        assertEquals(Samples.T0.getEpochSecond() + 120.0, samples.get("etcd_aws_restorable_from_timestamp_seconds"));
+        assertEquals(Samples.T0.getEpochSecond() + 180.0, samples.get("etcd_aws_restorable_to_timestamp_seconds"));
+        assertEquals(1, samples.get("etcd_aws_condition{kind=\"recording_behind\"}"));
+    }
 
     @Test
     void allMetricsExistFromTheStart() {

@@ -51,6 +51,24 @@ class StatusTest {
     }
 
     @Test
+    void showsTheRestorableSpansAndARecordingThatIsBehind() {
+        status.recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
+        status.recording(Optional.of(Samples.recording(Duration.ofSeconds(102))));
+        assertEquals("102", at("recording.behindSeconds"));
+        assertEquals("90", at("recording.spans.1.firstRevision"));
+        assertEquals("recording-behind", at("conditions.0.kind"));
+        assertEquals(
+                1,
+                status.view(0).events().stream()
+                        .filter(it -> it.text().contains("behind"))
+                        .count());
+
+        status.recording(Optional.empty());
+        assertEquals("", at("recording"));
+        assertEquals(List.of(), status.view(0).problems());
+    }
+
+    @Test
     void reportsTheDecisionInFullWithItsFix() {
         status.ended(refused(healthy(), ONE_ZONE));
         assertEquals("refuse", at("decision.kind"));

@@ -46,7 +46,7 @@ final class Fixtures {
         String rule = converged ? "no-change-needed" : "remove-dead-member";
         ReportedRound round = new ReportedRound(ROUNDS.incrementAndGet(), rule, decision, why, "", false, converged);
         NodeStatus.ReportedDecision last = new NodeStatus.ReportedDecision(why, List.of("a fact"), null);
-        NodeStatus status = new NodeStatus(List.of(round), last, List.of());
+        NodeStatus status = new NodeStatus(List.of(round), last, List.of(), null);
         Optional<MemberState> member = Optional.of(member(number, leads));
         return new NodeState(instance, Optional.of(etcd), false, member, 1, status, Optional.empty());
     }

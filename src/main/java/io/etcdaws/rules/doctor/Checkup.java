@@ -20,6 +20,7 @@ import io.etcdaws.model.Shell;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.EarlierSnapshots;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.maintenance.Defragmentation;
 import io.etcdaws.rules.membership.OwnData;
 import io.etcdaws.rules.membership.UnreadableMembers;
@@ -49,6 +50,7 @@ public final class Checkup {
      * @param connections the members that each member is connected to, as its own metrics say
      * @param lastDrill when a snapshot was last restored in a drill
      * @param earlier snapshots with data that the cluster lacks
+     * @param recording empty if no changes are recorded, or if that is not known
      */
     public record Facts(
             Instant now,
@@ -62,7 +64,8 @@ public final class Checkup {
             Map<MemberId, Set<MemberId>> connections,
             Backups backups,
             Optional<Instant> lastDrill,
-            Optional<EarlierSnapshots> earlier) {}
+            Optional<EarlierSnapshots> earlier,
+            Optional<RecordingHealth> recording) {}
 
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
@@ -79,6 +82,7 @@ public final class Checkup {
         this.facts = facts;
         this.conditions = new ArrayList<>(Conditions.of(seen, policy));
         facts.backups().condition().ifPresent(conditions::add);
+        facts.recording().flatMap(RecordingHealth::condition).ifPresent(conditions::add);
     }
 
     /** All checks, at least one line for each. */
@@ -115,6 +119,7 @@ public final class Checkup {
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
             case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
+            case RECORDING_BEHIND, RECORDING_GAP -> "changes";
             case DRILL_FAILED -> "restore drill";
             case CERTIFICATE_EXPIRES -> "certificates";
         };
@@ -281,6 +286,11 @@ public final class Checkup {
         }
         facts.earlier().ifPresent(earlier -> fail("snapshots", earlier.finding(), earlier.fix()));
         end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
+        end(
+                "changes",
+                facts.recording()
+                        .map(RecordingHealth::summary)
+                        .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
         Instant drill = facts.lastDrill().orElse(null);
         boolean recent = drill != null && drill.plus(MOST_WITHOUT_DRILL).isAfter(facts.now());
         if (backups.newest().isPresent() && !recent) {

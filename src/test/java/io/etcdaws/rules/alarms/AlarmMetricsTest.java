@@ -30,7 +30,14 @@ class AlarmMetricsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"no_backups, 0", "backups_failing, 0", "drill_failed, 0", "no_quorum, 1"})
+    @CsvSource({
+        "no_backups, 0",
+        "backups_failing, 0",
+        "drill_failed, 0",
+        "recording_behind, 0",
+        "recording_gap, 0",
+        "no_quorum, 1"
+    })
     void onlyConditionsOfBackupsCountForBackedUp(String kind, long backedUp) {
         String other = kind.equals("no_backups") ? "drill_failed" : "no_backups";
         Map<String, Long> metrics = ofEtcdAws(

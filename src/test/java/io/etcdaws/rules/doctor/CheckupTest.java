@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.model.Transition;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.EarlierSnapshots;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.doctor.Checkup.Facts;
 import io.etcdaws.rules.membership.Scene;
 import java.time.Duration;
@@ -44,6 +46,7 @@ class CheckupTest {
     private Optional<String> failedDrill = Optional.empty();
     private Map<MemberId, Set<MemberId>> connections = Map.of();
     private Optional<EarlierSnapshots> earlier = Optional.empty();
+    private Optional<RecordingHealth> recording = Optional.empty();
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
 
     private static Scene scene() {
@@ -69,7 +72,8 @@ class CheckupTest {
                 connections,
                 Backups.after(NOW, Duration.ofMinutes(30), "s3://backups", newest, problem, failedDrill),
                 Optional.of(lastDrill),
-                earlier);
+                earlier,
+                recording);
         return Checkup.of(scene.observation(), scene.policy(), facts).stream()
                 .filter(check -> !check.holds())
                 .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
@@ -87,6 +91,15 @@ class CheckupTest {
     @Test
     void findsNothingInAHealthyCluster() {
         assertEquals(List.of(), failing(scene()));
+    }
+
+    @Test
+    void findsARecordingThatIsFarBehind() {
+        recording = Optional.of(Samples.recording(Duration.ofSeconds(4)));
+        assertFails(scene());
+
+        recording = Optional.of(Samples.recording(Duration.ofMinutes(4)));
+        assertFails(scene(), "changes: look for the reason");
     }
 
     @Test

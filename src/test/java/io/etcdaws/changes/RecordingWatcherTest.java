@@ -1,0 +1,118 @@
+package io.etcdaws.changes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.Samples;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.RecorderState;
+import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.membership.Scene;
+import io.etcdaws.snapshot.MemoryStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Revision N is made at second N. */
+class RecordingWatcherTest {
+    private final MemoryStore store = new MemoryStore();
+    private final List<RecordingHealth> told = new ArrayList<>();
+    private final Observation seen = Scene.running("a").nodes("a leader").observation();
+    private final ClusterId cluster = ((PeerState.Serving) seen.ownEtcd()).cluster();
+    private Instant now = Samples.T0;
+    private final BehaviorTestKit<RecordingWatcher.Command> watcher = BehaviorTestKit.create(RecordingWatcher.create(
+            new RecordingWatcher.Parts(any -> store, Duration.ofSeconds(5), () -> now, Runnable::run, told::add)));
+
+    private void snapshot(long revision) {
+        store.snapshot(cluster, Samples.T0.plusSeconds(revision), Samples.T0.plusSeconds(revision), revision);
+    }
+
+    private ChangeFile write(long first, long last, boolean gap) {
+        return store.changes(cluster, new ChangeFile(first, last, Samples.T0.plusSeconds(last), 0, gap));
+    }
+
+    private void after(long seconds, RecordingWatcher.Command message) {
+        now = now.plusSeconds(seconds);
+        watcher.run(message);
+        while (watcher.selfInbox().hasMessages()) {
+            watcher.runOne();
+        }
+    }
+
+    private void reportAfter(long seconds, ChangeFile newest) {
+        after(
+                seconds,
+                new RecordingWatcher.Reported(
+                        new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty())));
+    }
+
+    private RecordingHealth health() {
+        return told.get(told.size() - 1);
+    }
+
+    private List<String> spans() {
+        return health().restorable().orElseThrow().spans().stream()
+                .map(it -> it.firstRevision() + "-" + it.lastRevision())
+                .toList();
+    }
+
+    @BeforeEach
+    void start() {
+        snapshot(10);
+        write(11, 20, false);
+        after(0, new RecordingWatcher.Observed(seen));
+    }
+
+    @Test
+    void followsTheRecorderWithoutListingForEachFile() {
+        for (int revision = 21; revision <= 740; revision++) {
+            reportAfter(5, write(revision, revision, false));
+            assertEquals(List.of("10-" + revision), spans());
+        }
+        assertEquals(2 * 13, store.listings, "at the start, and every five minutes of the hour");
+    }
+
+    @Test
+    void showsAGapAtOnceAndSoonFindsTheSnapshotThatEndsIt() {
+        reportAfter(2, write(21, 30, true));
+        reportAfter(2, write(31, 40, false));
+        assertEquals(
+                Optional.of(Condition.Kind.RECORDING_GAP), health().condition().map(Condition::kind));
+
+        snapshot(35);
+        reportAfter(15, write(41, 50, false));
+
+        assertEquals(List.of("10-20", "35-50"), spans());
+        assertEquals(Optional.empty(), health().condition());
+    }
+
+    @Test
+    void findsAGapThatWasNotReportedAndAFileThatWasDeleted() {
+        write(21, 30, true);
+        snapshot(30);
+        ChangeFile newest = write(31, 40, false);
+        reportAfter(300, newest);
+        assertEquals(List.of("10-20", "30-40"), spans());
+
+        store.files.keySet().removeIf(name -> name.contains("_11_"));
+        reportAfter(1800, newest);
+        assertEquals(List.of("30-40"), spans());
+    }
+
+    @Test
+    void reportsARecorderThatNeverAnswers() {
+        after(70, new RecordingWatcher.Observed(seen));
+
+        assertEquals(
+                Optional.of(Condition.Kind.RECORDING_BEHIND),
+                health().condition().map(Condition::kind));
+    }
+}
