@@ -114,6 +114,15 @@ tests:
     promql_expr_test:
       - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="EtcdRestoreDrillFailed"}', value: 1 }] }
 
+  - name: the data of a member differed until it was rebuilt
+    interval: 1m
+    input_series:
+      - *ready
+      - { series: 'etcd_aws_condition{group="etcd", instance="i-1", kind="data_differs"}', values: 0x9 1 0x30 }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 20m, exp_samples: [{ labels: '{alertname="EtcdDataDiffers"}', value: 1 }] }
+      - { expr: *firing, eval_time: 30m, exp_samples: [] }
+
   - name: a certificate expires in 20 days
     interval: 1m
     input_series:

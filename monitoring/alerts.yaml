@@ -55,13 +55,23 @@ groups:
           runbook_url: docs/alerts.md#rounds-fail
 
       - alert: EtcdNeedsAttention
-        expr: max by (group, kind) (etcd_aws_condition{kind!~"backups_failing|drill_failed|recording_behind|recording_gap"}) == 1
+        expr: max by (group, kind) (etcd_aws_condition{kind!~"backups_failing|drill_failed|data_differs|recording_behind|recording_gap"}) == 1
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: >-
             The etcd cluster {{ $labels.group }} needs attention ({{ $labels.kind }}). The log of etcd-aws says what to do.
           runbook_url: docs/alerts.md#conditions
+
+      - alert: EtcdDataDiffers
+        # Without delay: the condition needs three comparisons, and a rebuild may end it within a minute.
+        expr: max by (group) (max_over_time(etcd_aws_condition{kind="data_differs"}[15m])) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            The members of the etcd cluster {{ $labels.group }} have had different data, so clients may have read wrong values.
+            Run etcd-aws doctor to see whether that is over.
+          runbook_url: docs/runbooks.md#the-data-of-a-member-differs
 
       - alert: EtcdSnapshotTooOld
         # The condition adapts to the configured interval. The age also counts if nobody updates the condition any more:

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.typesafe.config.ConfigFactory;
 import io.etcdaws.etcd.Credentials.Expiry;
 import io.etcdaws.management.Metrics;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
@@ -37,6 +38,8 @@ class DocumentationTest {
         // A metric without a value is not shown.
         Metrics metrics = new Metrics(InstantSource.system(), "1");
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
+        metrics.agreement(
+                new Agreement(Agreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));
         metrics.awsCall("DescribeInstances", "ok");
         metrics.certificates(List.of(new Expiry("node.pem", Samples.T0)));
         metrics.recording(Optional.of(Samples.recording(Duration.ZERO)));

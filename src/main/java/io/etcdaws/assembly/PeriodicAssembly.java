@@ -30,6 +30,7 @@ import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.snapshot.ImmediateSnapshot;
 import io.etcdaws.snapshot.Snapshot;
@@ -70,12 +71,14 @@ final class PeriodicAssembly implements Assembly.Listeners {
     private final Metrics metrics = new Metrics(clock, Version.read());
     private final Liveness liveness = new Liveness(clock, LONGEST_ROUND);
     private final Status status;
+    private final MemberHealth health;
     private final Readiness readiness;
     private final SystemdNotifier systemd;
     private volatile OwnEtcd etcd = self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
     private PeriodicAssembly(Settings settings, Map<String, String> environment, Executor blocking) {
         this.status = new Status(clock, Version.read(), settings.policy().role());
+        this.health = new MemberHealth(clock, status);
         this.readiness = readiness(settings, blocking);
         this.systemd = new SystemdNotifier(environment, blocking, SystemdNotifier::runSystemdNotify);
     }
@@ -132,8 +135,10 @@ final class PeriodicAssembly implements Assembly.Listeners {
             listeners.add(startSnapshotKeeper(context, settings, client));
             listeners.add(startChangeRecorder(context, settings, client));
             listeners.add(startDatabaseKeeper(context, settings, client));
+            listeners.add(health.start(context, settings, client));
+            listeners.add(round -> metrics.agreement(health.agreement()));
         }
-        return RoundListener.all(listeners);
+        return RoundListener.all(listeners).withConditions(health::conditions);
     }
 
     /** Not the keeper's task: a drill may keep it busy for longer than a spot instance has left. */
@@ -147,12 +152,14 @@ final class PeriodicAssembly implements Assembly.Listeners {
                         () -> saveLastSnapshot(location, seen, settings, client, system), blocking));
     }
 
-    private static String saveLastSnapshot(
+    private String saveLastSnapshot(
             URI location, Observation seen, Settings settings, HttpEtcdClient client, ActorSystem<?> system) {
         Endpoint own = settings.etcd().endpoint(seen.self().address());
         try (SnapshotStore store = SnapshotStores.open(location, settings, seen, system)) {
-            Snapshot saved =
-                    ImmediateSnapshot.save(Snapshots.of(store, seen.group().name()), () -> client.snapshot(own));
+            // It may be the last copy, so even a member that differs saves it, as a suspect one.
+            Snapshots snapshots =
+                    Snapshots.of(store, seen.group().name()).from(Provenance.of(seen, health.agreement()));
+            Snapshot saved = ImmediateSnapshot.save(snapshots, () -> client.snapshot(own));
             return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
         } catch (IOException e) {
             throw new CompletionException(e);
@@ -195,7 +202,8 @@ final class PeriodicAssembly implements Assembly.Listeners {
                 new LocalDrill(client, settings.etcd()::endpoint),
                 this::report);
         var keeper = context.spawn(SnapshotKeeper.create(parts), "snapshot-keeper", SnapshotKeeper.dispatcher());
-        return RoundListener.ofLatestObservation(seen -> keeper.tell(new SnapshotKeeper.Observed(seen)));
+        return RoundListener.ofLatestObservation(
+                seen -> keeper.tell(new SnapshotKeeper.Observed(seen, health.agreement())));
     }
 
     private RoundListener startChangeRecorder(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
@@ -215,6 +223,7 @@ final class PeriodicAssembly implements Assembly.Listeners {
                 store,
                 seen -> new HttpChangeSource(
                         client, settings.etcd().endpoint(seen.self().address())),
+                health::agreement,
                 interval.get(),
                 settings.snapshots().interval(),
                 InstantSource.system(),

@@ -1,6 +1,7 @@
 package io.etcdaws.changes;
 
 import io.etcdaws.etcd.ChangeSource;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.snapshot.SnapshotStore;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
@@ -52,6 +54,7 @@ public final class ChangeRecorder extends AbstractBehavior<ChangeRecorder.Comman
     public record Parts(
             Function<Observation, SnapshotStore> store,
             Function<Observation, ChangeSource> member,
+            Supplier<Agreement> agreement,
             Duration interval,
             Duration snapshotInterval,
             InstantSource clock,

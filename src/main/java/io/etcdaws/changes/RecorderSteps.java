@@ -41,7 +41,7 @@ final class RecorderSteps {
     /** Does what is due, and returns the pause until the next step. */
     Duration step(Observation seen) {
         ChangeSource member = outer.member().apply(seen);
-        RecorderTurn turn = RecorderTurn.of(seen);
+        RecorderTurn turn = RecorderTurn.of(seen, outer.agreement().get());
         try {
             work(seen, member, turn);
         } catch (IOException | RuntimeException e) {
@@ -110,7 +110,10 @@ final class RecorderSteps {
     void finish(Observation seen) {
         try {
             if (recorder.isPresent()) {
-                recorder.get().finish(outer.member().apply(seen), RecorderTurn.of(seen));
+                recorder.get()
+                        .finish(
+                                outer.member().apply(seen),
+                                RecorderTurn.of(seen, outer.agreement().get()));
             }
         } catch (IOException | RuntimeException e) {
             log.info("the last changes are left to the next recorder: {}", e.getMessage());

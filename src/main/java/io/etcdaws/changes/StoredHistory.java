@@ -29,10 +29,13 @@ public final class StoredHistory {
     /** Reads only the descriptions and the names of files that are new. Blocks. */
     public StoredHistory update(Snapshots snapshots, ClusterId cluster) throws IOException {
         Map<SnapshotId, SnapshotPoint> listed = new HashMap<>();
-        for (SnapshotId id : snapshots.list()) {
+        for (SnapshotId id : snapshots.unmarked().toList()) {
             if (id.cluster().equals(cluster)) {
                 Optional.ofNullable(points.get(id))
-                        .or(() -> snapshots.readable(id).map(Snapshot::point))
+                        .or(() -> snapshots
+                                .readable(id)
+                                .filter(it -> !it.isSuspect())
+                                .map(Snapshot::point))
                         .ifPresent(point -> listed.put(id, point));
             }
         }

@@ -9,6 +9,7 @@ import io.etcdaws.aws.BlockingCall;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.config.Settings;
 import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.Defragmenter;
@@ -113,6 +114,10 @@ public final class ClusterAccess implements AutoCloseable {
 
     public Defragmenter defragmenter() throws CredentialsException {
         return new Defragmenter(client(), this::endpoint);
+    }
+
+    public Comparer comparer() throws CredentialsException {
+        return new Comparer(client(), this::endpoint);
     }
 
     public Endpoint endpoint(Address address) {

@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Query;
@@ -8,13 +9,17 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.config.Settings;
 import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.rules.doctor.Checkup;
+import io.etcdaws.rules.doctor.DataComparison;
 import io.etcdaws.rules.doctor.Upgrade;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +63,7 @@ final class DoctorCommand implements Query {
             Observation seen = session.cluster().observe();
             Checkup.Facts facts = new DoctorFacts(settings, session.cluster()).of(seen);
             List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts));
+            compareData(seen, session.cluster()).ifPresent(checks::add);
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
@@ -69,6 +75,15 @@ final class DoctorCommand implements Query {
         } catch (CredentialsException e) {
             return List.of(failed("certificates", e, "correct etcd.tls or etcd.password-file, and run this as root"));
         }
+    }
+
+    /** Empty if there is nothing to compare. */
+    private static Optional<Check> compareData(Observation seen, ClusterAccess cluster) throws CredentialsException {
+        Comparer comparer = cluster.comparer();
+        return SeenCluster.in(seen)
+                .map(SeenCluster::view)
+                .filter(ComparisonSchedule::hasPair)
+                .map(view -> DataComparison.of(comparer.all(seen, view), view));
     }
 
     static Check failed(CommandFailed failure) {

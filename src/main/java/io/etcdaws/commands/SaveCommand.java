@@ -11,8 +11,15 @@ import io.etcdaws.cli.Usage;
 import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.Provenance;
+import io.etcdaws.rules.comparison.Comparison;
+import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.doctor.Upgrade;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -37,7 +44,7 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
 
     private record ToFile(Path file, Observation seen) implements Plan {}
 
-    private record ToStore(URI location, Observation seen) implements Plan {}
+    private record ToStore(URI location, Observation seen, boolean agrees) implements Plan {}
 
     private record SavedFile(boolean saved, String file, long revision) {}
 
@@ -54,7 +61,7 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, IOException, Misuse {
+    public Plan plan(Session session) throws CommandFailed, IOException, Misuse, CredentialsException {
         Optional<String> target = session.invocation().argument();
         Optional<URI> location = target.flatMap(SnapshotLocations::parse);
         Optional<String> file = target.filter(text -> location.isEmpty());
@@ -69,7 +76,26 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
         if (file.isPresent()) {
             return new ToFile(newFile(Path.of(file.get())), cluster.observe());
         }
-        return new ToStore(location.isPresent() ? location.get() : cluster.snapshotLocation(), cluster.observe());
+        URI store = location.isPresent() ? location.get() : cluster.snapshotLocation();
+        Observation seen = cluster.observe();
+        return new ToStore(store, seen, compare(seen, cluster));
+    }
+
+    /** Returns whether this node's member agrees with a majority, and fails if it differs. */
+    private static boolean compare(Observation seen, ClusterAccess cluster) throws CommandFailed, CredentialsException {
+        Optional<ClusterView> view = SeenCluster.in(seen).map(SeenCluster::view).filter(ComparisonSchedule::hasPair);
+        Optional<Member> own = view.flatMap(it -> ComparisonSchedule.ownVoter(seen, it));
+        if (own.isEmpty()) {
+            return false;
+        }
+        Comparison comparison = cluster.comparer().untilMajority(seen, view.orElseThrow());
+        if (comparison.differing().contains(own.get())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    comparison.condition().orElseThrow().message()
+                            + ", so it is no backup. Run this on another node. To keep this data, name a file");
+        }
+        return comparison.majority().contains(own.get());
     }
 
     private static Path newFile(Path file) throws IOException {
@@ -122,7 +148,9 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
     private static Report save(ToStore plan, ClusterAccess cluster) throws IOException, CredentialsException {
         Snapshots snapshots = cluster.snapshots(plan.location(), plan.seen());
         Instant now = snapshots.now();
+        Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
         return snapshots
+                .from(provenance)
                 .saveFrom(() -> cluster.snapshot(plan.seen().self().address()), now, now)
                 .map(it -> Report.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
                 .orElseGet(() -> Report.of("another node has saved a snapshot in this second", Map.of("saved", false)));

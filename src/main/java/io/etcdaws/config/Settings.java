@@ -38,6 +38,7 @@ public record Settings(
         AwsSettings aws,
         Duration watchInterval,
         ReconcileSettings reconcile,
+        Duration compareIntervalPerGigabyte,
         SnapshotPart snapshots,
         ChangesPart changes,
         Optional<InetSocketAddress> managementAddress,

@@ -59,6 +59,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 aws(),
                 reader.duration("metadata.watch-interval"),
                 reconcile,
+                reader.duration("compare.interval-per-gb"),
                 snapshots(),
                 changes(),
                 reader.listenAddress("management.address"),

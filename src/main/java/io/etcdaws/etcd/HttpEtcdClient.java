@@ -134,8 +134,8 @@ public final class HttpEtcdClient implements EtcdClient {
         CompletionStage<MemberList> members = api.members(false);
         CompletionStage<Optional<String>> token = api.token();
         return members.thenCompose(list -> token.thenCompose(call::start)
-                .thenApply(data ->
-                        new MemberSnapshot(status.cluster(), list.members(), version, status.revision(), data)));
+                .thenApply(data -> new MemberSnapshot(
+                        status.cluster(), status.self(), list.members(), version, status.revision(), data)));
     }
 
     /**
@@ -154,7 +154,24 @@ public final class HttpEtcdClient implements EtcdClient {
 
     /** Makes a member hash its keys up to a revision. That delays its writes for about a second per gigabyte. */
     public CompletionStage<KeysHash> hash(Endpoint via, long revision) {
-        return ask(LONGEST_CALL, conversation -> peerPort(conversation, via).hash(revision));
+        return hash(via, revision, LONGEST_CALL);
+    }
+
+    CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+        return ask(deadline, conversation -> peerPort(conversation, via).hash(revision));
+    }
+
+    CompletionStage<MembersApi.Status> status(Endpoint of) {
+        return call(of, api -> v3(api, of).status());
+    }
+
+    /** The members that etcd's alarms CORRUPT name. */
+    CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+        return call(via, api -> v3(api, via).corruptMembers());
+    }
+
+    CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+        return call(via, api -> v3(api, via).endCorrupt(members));
     }
 
     /** Makes a member shrink its database file. It does not answer anything else until that is done. */

@@ -1,6 +1,7 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.model.MemberId;
+import io.etcdaws.rules.maintenance.LogWrites;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -70,8 +71,16 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** The share of writes to the log that took longer than 128 ms, since etcd started. Members send heartbeats every 100 ms. */
     public OptionalDouble slowWrites() {
+        return logWrites().filter(it -> it.all() > 0).stream()
+                .mapToDouble(it -> (double) it.slow() / it.all())
+                .findFirst();
+    }
+
+    Optional<LogWrites> logWrites() {
         Double fast = values.get(WRITES + "0.128\"}");
         Double all = values.get(WRITES + "+Inf\"}");
-        return fast == null || all == null || all == 0 ? OptionalDouble.empty() : OptionalDouble.of(1 - fast / all);
+        return fast == null || all == null
+                ? Optional.empty()
+                : Optional.of(new LogWrites(all.longValue(), all.longValue() - fast.longValue()));
     }
 }

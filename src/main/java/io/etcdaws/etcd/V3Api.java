@@ -24,8 +24,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -33,6 +35,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 record V3Api(Conversation conversation, String baseUrl, Dialect dialect) implements MembersApi {
     /** The alarm of a member whose database has reached its quota. Every member reports it. */
     private static final String NO_SPACE = "NOSPACE";
+
+    private static final String CORRUPT = "CORRUPT";
 
     /** With the key, its value and a lease. */
     private static final String PUT_IF_ABSENT = """
@@ -54,7 +58,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         long leader = answer.unsigned("leader");
         long applied = answer.unsigned("raftAppliedIndex");
         boolean noSpace = answer.texts("errors").anyMatch(error -> error.contains(NO_SPACE));
-        boolean corrupt = answer.texts("errors").anyMatch(error -> error.contains("CORRUPT"));
+        boolean corrupt = answer.texts("errors").anyMatch(error -> error.contains(CORRUPT));
         return new Status(
                 ClusterId.parseDecimal(header.text("cluster_id")),
                 MemberId.parseDecimal(header.text("member_id")),
@@ -149,6 +153,19 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     CompletionStage<Void> endAlarmsOfOthers(MemberId own) {
         return endAlarms(alarm -> alarm.unsigned("memberID") != own.value());
+    }
+
+    CompletionStage<Set<MemberId>> corruptMembers() {
+        return call("/maintenance/alarm", new EtcdJson().put("action", "GET"))
+                .thenApply(reply -> reply.readJson(answer -> answer.objects("alarms")
+                        .filter(alarm -> alarm.text("alarm").equals(CORRUPT))
+                        .map(alarm -> new MemberId(alarm.unsigned("memberID")))
+                        .collect(Collectors.toSet())));
+    }
+
+    CompletionStage<Void> endCorrupt(Set<MemberId> members) {
+        return endAlarms(alarm ->
+                alarm.text("alarm").equals(CORRUPT) && members.contains(new MemberId(alarm.unsigned("memberID"))));
     }
 
     private CompletionStage<Void> endAlarms(Predicate<EtcdJson> selected) {

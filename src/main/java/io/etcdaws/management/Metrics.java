@@ -2,6 +2,7 @@ package io.etcdaws.management;
 
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.Credentials.Expiry;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Member;
@@ -71,6 +72,7 @@ public final class Metrics implements RoundListener {
     private volatile Optional<Backups> backups = Optional.empty();
     private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
+    private volatile Optional<Instant> agreedAt = Optional.empty();
     private volatile boolean defaultToken;
     private volatile boolean ready;
     private volatile boolean leads;
@@ -130,6 +132,10 @@ public final class Metrics implements RoundListener {
                 "When the newest good snapshot was taken, in seconds since 1970.",
                 at -> backups.flatMap(Backups::newest)
                         .ifPresent(newest -> at.call((double) newest.at().getEpochSecond())));
+        gauge(
+                "since_data_agreed_seconds",
+                "Seconds since this node's member last had the same data as a majority.",
+                at -> agreedAt.ifPresent(then -> at.call(seconds(Duration.between(then, clock.instant())))));
         gauge(
                 "certificate_expiry_timestamp_seconds",
                 "When the first certificate in a file expires, in seconds since 1970.",
@@ -232,6 +238,10 @@ public final class Metrics implements RoundListener {
     /** Empty if no changes are recorded. */
     public void recording(Optional<RecordingHealth> known) {
         recording = known;
+    }
+
+    public void agreement(Agreement known) {
+        agreedAt = known.agreedAt();
     }
 
     public void certificates(List<Expiry> inUse) {

@@ -7,6 +7,7 @@ import io.etcdaws.model.Notice;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.Audit;
+import io.etcdaws.reconcile.InterventionAudit;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.reconcile.Round;
@@ -77,6 +78,11 @@ public final class Status implements RoundListener {
     public synchronized void onChangeTried(Audit audit) {
         remember(changes, audit);
         timeline.onChangeTried(audit);
+    }
+
+    public synchronized void intervened(InterventionAudit audit) {
+        timeline.intervened(audit);
+        shown = Optional.empty();
     }
 
     /** Reports an invalid new configuration; empty if it is valid. */

@@ -4,6 +4,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.Audit;
+import io.etcdaws.reconcile.InterventionAudit;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.membership.Reason;
@@ -165,6 +166,12 @@ final class Timeline {
             followConditions(ofRecording.stream().toList(), found.stream().toList(), now);
             ofRecording = found;
         }
+    }
+
+    void intervened(InterventionAudit audit) {
+        Reason reason = audit.intervention().reason();
+        String text = audit.intervention().text() + ": " + audit.outcome().detail();
+        journal.add(audit.at(), Topic.ETCD, text, reason.rule().toString(), evidence(reason));
     }
 
     void backups(Backups known, Instant now) {

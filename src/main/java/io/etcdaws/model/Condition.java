@@ -24,8 +24,12 @@ public record Condition(Kind kind, String message, String fix) {
         NO_SPACE,
         /** etcd refuses writes, because the data of a member differs. */
         CORRUPT,
+        /** The members have different data. */
+        DATA_DIFFERS,
         /** Fewer than two availability zones. */
         FEW_ZONES,
+        /** The loss of one availability zone would cost the quorum. */
+        ZONE_HOLDS_QUORUM,
         /** An even number of voters in a complete group. */
         EVEN_VOTERS,
         /** No quorum, because instances have new addresses. */

@@ -44,6 +44,15 @@ public record Audit(Instant at, Node who, ChangeMembership decision, ChangeOutco
 
     /** The same as a tree. */
     public JsonObject asJson() {
+        JsonObject changed = new JsonObject();
+        changed.addProperty("kind", change().kind());
+        changed.addProperty("text", change().toString());
+        change().changedMember().ifPresent(member -> changed.addProperty("member", member.toString()));
+        return asJson(at, who, changed, before(), reason(), outcome);
+    }
+
+    static JsonObject asJson(
+            Instant at, Node who, JsonObject change, List<Member> before, Reason reason, ChangeOutcome outcome) {
         JsonObject json = new JsonObject();
         json.addProperty("at", at.toString());
         JsonObject node = new JsonObject();
@@ -51,19 +60,15 @@ public record Audit(Instant at, Node who, ChangeMembership decision, ChangeOutco
         node.addProperty("address", who.address().host());
         node.addProperty("zone", who.zone());
         json.add("who", node);
-        JsonObject changed = new JsonObject();
-        changed.addProperty("kind", change().kind());
-        changed.addProperty("text", change().toString());
-        change().changedMember().ifPresent(member -> changed.addProperty("member", member.toString()));
-        json.add("change", changed);
-        json.add("before", MembersJson.of(before()));
-        json.add("after", MembersJson.of(after()));
-        json.addProperty("rule", reason().rule().toString());
-        json.addProperty("why", reason().why());
-        json.add("evidence", MembersJson.texts(reason().evidence()));
+        json.add("change", change);
+        json.add("before", MembersJson.of(before));
+        json.add("after", MembersJson.of(outcome instanceof Changed changed ? changed.after() : before));
+        json.addProperty("rule", reason.rule().toString());
+        json.addProperty("why", reason.why());
+        json.add("evidence", MembersJson.texts(reason.evidence()));
         json.addProperty("outcome", outcome.kind().name().toLowerCase(Locale.ROOT));
         json.addProperty("detail", outcome.detail());
-        OldNames.addToAudit(json, reason().rule());
+        OldNames.addToAudit(json, reason.rule());
         return json;
     }
 }

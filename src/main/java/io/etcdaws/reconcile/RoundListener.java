@@ -1,11 +1,14 @@
 package io.etcdaws.reconcile;
 
+import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Is notified of rounds, on the reconciler's thread. Must not block or fail. */
 @FunctionalInterface
@@ -31,7 +34,16 @@ public interface RoundListener {
                 .ifPresent(observer);
     }
 
+    /** Passes on everything, and adds these conditions to each round. */
+    default RoundListener withConditions(Supplier<List<Condition>> more) {
+        return all(List.of(this), round -> round.with(more.get()));
+    }
+
     static RoundListener all(List<RoundListener> listeners) {
+        return all(listeners, UnaryOperator.identity());
+    }
+
+    private static RoundListener all(List<RoundListener> listeners, UnaryOperator<Round> change) {
         List<RoundListener> each = List.copyOf(listeners);
         return new RoundListener() {
             @Override
@@ -41,7 +53,7 @@ public interface RoundListener {
 
             @Override
             public void ended(Round round) {
-                each.forEach(listener -> listener.ended(round));
+                each.forEach(listener -> listener.ended(change.apply(round)));
             }
 
             @Override

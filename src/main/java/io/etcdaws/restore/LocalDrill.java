@@ -1,6 +1,6 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
 import io.etcdaws.model.Address;
@@ -17,12 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * Restores a snapshot in a scratch directory, starts etcd with it on the loopback interface, and compares its keys with those of
- * this node's member. Leaves nothing behind.
+ * the other members. Leaves nothing behind.
  *
  * @param endpoint where the member at an address is asked
  */
@@ -37,7 +36,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
         requireSpace(snapshot.size());
         Instant start = Instant.now();
         // Asked first: the cluster may delete this part of its history at any time.
-        Optional<KeysHash> expected = hashOf(endpoint.apply(seen.self().address()), snapshot.revision());
+        LiveHashes live = new LiveHashes(new Comparer(client, endpoint), seen, snapshot, snapshot.revision());
         Path directory = Files.createTempDirectory(SCRATCH, "etcd-aws-drill-");
         try {
             Path file = directory.resolve("snapshot.db");
@@ -45,21 +44,11 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
                 Files.copy(data, file);
             }
             KeysHash restored = restore(file, directory, snapshot.revision());
-            return "snapshot " + snapshot.id() + " was restored in "
-                    + Describe.duration(Duration.between(start, Instant.now())) + compare(restored, expected);
+            String took = Describe.duration(Duration.between(start, Instant.now()));
+            return live.confirm(restored, "snapshot " + snapshot.id() + " was restored in " + took);
         } finally {
             RestoredData.delete(directory);
         }
-    }
-
-    private static String compare(KeysHash restored, Optional<KeysHash> expected) throws IOException {
-        if (expected.filter(restored::isComparableTo).isEmpty()) {
-            return ". Its keys were not compared, because the cluster has compacted its history since";
-        }
-        if (expected.get().hash() != restored.hash()) {
-            throw new IOException("the restored keys differ from the cluster's");
-        }
-        return ", and has the same keys as the cluster";
     }
 
     private void requireSpace(long size) throws IOException, Skipped {
@@ -82,15 +71,6 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             return EtcdTool.find();
         } catch (CommandFailed e) {
             throw new Skipped(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** Empty if the cluster has deleted the history of that revision. */
-    private Optional<KeysHash> hashOf(Endpoint live, long revision) {
-        try {
-            return Optional.of(EtcdException.await(client.hash(live, revision)));
-        } catch (EtcdException e) {
-            return Optional.empty();
         }
     }
 }

@@ -86,8 +86,8 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
                     "found no snapshot to restore at " + url + ", because etcd-aws "
                             + known.whyIncomplete().get());
         }
-        Optional<String> doubt =
-                latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until, Optional.empty()));
+        Optional<String> doubt = latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until, Optional.empty())
+                .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), it.candidate(), until)));
         if (doubt.isPresent()) {
             String older =
                     Shell.quote(snapshots + latest.orElseThrow().candidate().name());

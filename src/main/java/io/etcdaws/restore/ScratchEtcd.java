@@ -1,6 +1,6 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
 import io.etcdaws.model.Address;
@@ -52,7 +52,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     KeysHash hash(Path data, long revision) throws IOException, Skipped {
-        return whileServing(data, etcd -> EtcdException.await(client.hash(etcd, revision)));
+        return whileServing(data, etcd -> new Comparer(client, address -> etcd).hashAt(etcd, revision));
     }
 
     private <T> T whileServing(Path data, Function<Endpoint, T> question) throws IOException, Skipped {

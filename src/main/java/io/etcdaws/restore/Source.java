@@ -31,7 +31,7 @@ record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersi
         Candidate candidate = new Candidate(
                 id.toString(),
                 id.toString(),
-                snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT,
+                kindOf(snapshot),
                 new DataVersion(Optional.of(id.cluster()), snapshot.revision(), snapshot.takenAt()),
                 snapshot.members().stream()
                         .map(it -> new Candidate.KnownMember(
@@ -42,6 +42,13 @@ record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersi
                 OptionalLong.of(snapshot.size()),
                 Optional.of(snapshot.etcdVersion()),
                 () -> snapshots.open(snapshot));
+    }
+
+    private static Candidate.Kind kindOf(Snapshot snapshot) {
+        if (snapshot.isSuspect()) {
+            return Candidate.Kind.SUSPECT;
+        }
+        return snapshot.beforeRestore() ? Candidate.Kind.BEFORE_RESTORE : Candidate.Kind.SNAPSHOT;
     }
 
     /** A file says neither which cluster it is from nor, before it is read, which revision it has. */

@@ -40,9 +40,11 @@ public record Catalog(List<Snapshot> readable, List<Unreadable> unreadable, Map<
         return failures.stream().findFirst().map(first -> new IOException(problems, first.getCause()));
     }
 
-    /** The revision of each readable snapshot. */
+    /** The revision of each snapshot that counts as a backup: it is readable, and not suspect. */
     Map<SnapshotId, Long> revisions() {
-        return readable.stream().collect(Collectors.toMap(Snapshot::id, Snapshot::revision));
+        return readable.stream()
+                .filter(it -> !it.isSuspect())
+                .collect(Collectors.toMap(Snapshot::id, Snapshot::revision));
     }
 
     /** The clusters that have a readable snapshot, the latest first. */

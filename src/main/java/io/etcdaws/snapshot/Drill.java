@@ -9,13 +9,13 @@ public interface Drill {
     /**
      * Restores a snapshot and checks the result.
      *
-     * @param seen this node's observation; the restored keys are compared with its member
+     * @param seen this node's observation; the restored keys are compared with those of the members that it has seen
      * @return what was found, for people
      * @throws IOException if the snapshot cannot be restored, or holds other keys than the cluster
      */
     String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped;
 
-    /** This machine cannot do it now. That says nothing about the snapshot. */
+    /** This machine cannot do it now, or the cluster has nothing to compare with. The drill has neither passed nor failed. */
     final class Skipped extends Exception {
         public Skipped(String reason) {
             super(reason);

@@ -41,8 +41,10 @@ public final class Pruning {
     public Pruning(Snapshots snapshots, Duration retention, Instant now) throws IOException {
         this.snapshots = snapshots;
         this.catalog = snapshots.catalog();
-        List<SnapshotPoint> points =
-                catalog.readable().stream().map(Snapshot::point).toList();
+        List<SnapshotPoint> points = catalog.readable().stream()
+                .filter(it -> !it.isSuspect())
+                .map(Snapshot::point)
+                .toList();
         for (ClusterId cluster : catalog.clusters()) {
             if (snapshots.changesOf(cluster).exist()) {
                 recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));

@@ -7,13 +7,16 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.backup.SnapshotPoint;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The description of a snapshot. It is kept as a small JSON file beside the data.
@@ -35,7 +38,8 @@ public record Snapshot(
         String sha256,
         String etcdVersion,
         List<SnapshotMember> members,
-        boolean beforeRestore) {
+        boolean beforeRestore,
+        Provenance provenance) {
     /** A description without the field has this format, too. docs/formats.md says when it changes. */
     private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
 
@@ -62,7 +66,16 @@ public record Snapshot(
             String sha256,
             String etcdVersion,
             List<SnapshotMember> members) {
-        this(id, takenAt, revision, size, sha256, etcdVersion, members, false);
+        this(id, takenAt, revision, size, sha256, etcdVersion, members, false, Provenance.UNKNOWN);
+    }
+
+    public boolean isSuspect() {
+        return provenance.suspect();
+    }
+
+    Snapshot asSuspect() {
+        return new Snapshot(
+                id, takenAt, revision, size, sha256, etcdVersion, members, beforeRestore, provenance.asSuspect());
     }
 
     public SnapshotPoint point() {
@@ -88,13 +101,19 @@ public record Snapshot(
         if (beforeRestore) {
             json.addProperty("beforeRestore", true);
         }
+        provenance.member().ifPresent(member -> json.addProperty("savedBy", member.toString()));
+        provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
+        if (isSuspect()) {
+            json.addProperty("suspect", true);
+        }
         return json;
     }
 
     /** One line for people. */
     public String summary() {
         return String.format(Locale.ROOT, "%s  revision %d, %.1f MB, etcd %s", id, revision, size / 1e6, etcdVersion)
-                + (beforeRestore ? ", before a restore" : "");
+                + (beforeRestore ? ", before a restore" : "")
+                + (isSuspect() ? ", suspect: " + Provenance.WHY_SUSPECT : "");
     }
 
     /** Throws {@link IllegalArgumentException} if the text does not describe this snapshot in a known format. */
@@ -122,12 +141,20 @@ public record Snapshot(
                     field(json, "sha256").getAsString(),
                     field(json, "etcdVersion").getAsString(),
                     members,
-                    new JsonPrimitive(true).equals(json.get("beforeRestore")));
+                    new JsonPrimitive(true).equals(json.get("beforeRestore")),
+                    new Provenance(
+                            text(json, "savedBy").map(MemberId::parseHex),
+                            text(json, "agreedAt").map(Instant::parse),
+                            new JsonPrimitive(true).equals(json.get("suspect"))));
         } catch (JsonParseException e) {
             throw new IllegalArgumentException("it is not valid JSON", e);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    private static Optional<String> text(JsonObject json, String name) {
+        return Optional.ofNullable(json.get(name)).map(JsonElement::getAsString);
     }
 
     private static JsonObject object(JsonElement json) {

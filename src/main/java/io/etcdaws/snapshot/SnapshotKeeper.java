@@ -2,6 +2,7 @@ package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
@@ -9,6 +10,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.backup.SnapshotTurn;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +44,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
 
     public sealed interface Command {}
 
-    public record Observed(Observation observation) implements Command {}
+    public record Observed(Observation observation, Agreement agreement) implements Command {}
 
     /**
      * The collaborators of the keeper.
@@ -81,6 +83,11 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     private List<SnapshotId> known = List.of();
     private boolean lookedForEarlier;
 
+    /** The proof that a member differs, until its snapshots are marked. The member may have been rebuilt by then. */
+    private Optional<Agreement> unmarked = Optional.empty();
+
+    private boolean hadProof;
+
     // On the monotonic clock.
     private Instant sawNewAt;
     private Instant nextAttempt = Instant.MIN;
@@ -118,15 +125,14 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         Instant here = parts.monotonic().instant();
         Observation seen = message.observation();
         Optional<ClusterId> cluster = SeenCluster.in(seen).map(it -> it.view().id());
-        SnapshotTurn turn = SnapshotTurn.of(seen);
+        markSuspect(seen, message.agreement());
+        SnapshotTurn turn = SnapshotTurn.of(seen, message.agreement());
         if (cluster.isEmpty() || here.isBefore(nextAttempt) || !isDue(turn, now())) {
             return this;
         }
         nextAttempt = here.plus(parts.interval().dividedBy(10));
         try {
-            SnapshotStore open = store.orElseGet(() -> parts.store().apply(seen));
-            store = Optional.of(open);
-            saveIfDue(Snapshots.of(open, seen.group().name()), cluster.get(), turn, seen);
+            saveIfDue(open(seen), cluster.get(), turn, message);
             problem = Optional.empty();
         } catch (IOException | RuntimeException e) {
             logFailure(e);
@@ -136,6 +142,40 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         Instant now = Collections.max(List.of(now(), notBefore));
         report(Backups.after(now, parts.interval(), parts.location(), newest, problem, failedDrill));
         return this;
+    }
+
+    private Snapshots open(Observation seen) {
+        SnapshotStore open = store.orElseGet(() -> parts.store().apply(seen));
+        store = Optional.of(open);
+        return Snapshots.of(open, seen.group().name());
+    }
+
+    private void markSuspect(Observation seen, Agreement agreement) {
+        boolean hasProof = agreement.verdict() == Agreement.Verdict.PROVEN_TO_DIFFER;
+        if (hasProof && !hadProof) {
+            unmarked = Optional.of(agreement);
+        }
+        hadProof = hasProof;
+        if (unmarked.isEmpty()) {
+            return;
+        }
+        try {
+            Snapshots snapshots = open(seen);
+            snapshots
+                    .markSuspect(unmarked.get().of().orElseThrow(), agreedAt(unmarked.get(), snapshots.now()))
+                    .forEach(id -> log.warn("marked snapshot {} as suspect, because {}", id, Provenance.WHY_SUSPECT));
+            unmarked = Optional.empty();
+            newest = Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            logFailure(e);
+        }
+    }
+
+    /** By the store's clock. */
+    private Optional<Instant> agreedAt(Agreement agreement, Instant now) {
+        return agreement
+                .agreedAt()
+                .map(at -> now.minus(Duration.between(at, parts.monotonic().instant())));
     }
 
     private Instant now() {
@@ -165,8 +205,9 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         return newest.filter(snapshot -> !snapshot.at().isBefore(due)).isPresent();
     }
 
-    private void saveIfDue(Snapshots snapshots, ClusterId cluster, SnapshotTurn turn, Observation seen)
+    private void saveIfDue(Snapshots snapshots, ClusterId cluster, SnapshotTurn turn, Observed round)
             throws IOException {
+        Observation seen = round.observation();
         ahead = Duration.between(parts.clock().instant(), snapshots.now());
         Instant now = now();
         look(snapshots, cluster, now);
@@ -174,7 +215,10 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         if (!isDue(turn, now) || !turn.eligible()) {
             return;
         }
-        Optional<Snapshot> saved = save(snapshots, seen, now);
+        Agreement agreement = round.agreement();
+        Optional<Instant> agreedAt =
+                agreedAt(agreement, now).filter(at -> agreement.of().equals(seen.identity()));
+        Optional<Snapshot> saved = save(snapshots.from(Provenance.agreed(agreedAt)), seen, now);
         look(snapshots, cluster, now());
         if (!lookedForEarlier) {
             snapshots.earlier(Optional.of(cluster), seen.tag(), now).ifPresent(it -> log.warn("{}", it));
@@ -187,9 +231,8 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
     }
 
     private void look(Snapshots snapshots, ClusterId cluster, Instant now) throws IOException {
-        List<SnapshotId> listed = snapshots.list().stream()
-                .filter(id -> id.cluster().equals(cluster))
-                .toList();
+        List<SnapshotId> listed =
+                snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
         if (!known.containsAll(listed)) {
             sawNewAt = parts.monotonic().instant();
         }
@@ -251,7 +294,7 @@ public final class SnapshotKeeper extends AbstractBehavior<SnapshotKeeper.Comman
         try {
             log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
         } catch (Drill.Skipped e) {
-            log.info("snapshot {} was not restored in a drill: {}", snapshot.id(), e.getMessage());
+            log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.id(), e);
         }

@@ -60,7 +60,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
         }
     }
 
-    /** Empty if half a snapshot has that name. Nothing is left behind if the stream breaks or its checksum does not match. */
+    /** Empty if half a snapshot, or a suspect one, has that name. Nothing is left behind if the stream breaks or its checksum does not match. */
     private Optional<Result> write(SnapshotId id, MemberSnapshot member, Instant now) throws IOException {
         CheckedSnapshot data = CheckedSnapshot.of(member);
         try (Spool spool = Spool.start(member, limits, to -> compress(data, to));
@@ -68,7 +68,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
             spool.transferTo(upload);
             if (!upload.commit()) {
                 return snapshots
-                        .readable(id)
+                        .trusted(id)
                         .map(other -> new Result(other, false, other.revision() >= member.revision()));
             }
         }
@@ -83,7 +83,8 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 data.sha256(),
                 member.version(),
                 members,
-                snapshots.marksBeforeRestore());
+                snapshots.marksBeforeRestore(),
+                snapshots.provenance().savedBy(member.from()));
         // If this fails, the data stays: the description may have arrived although its answer did not.
         if (!writeText(id + Snapshots.DESCRIPTION, saved.toJson())) {
             // That description is left from other data.

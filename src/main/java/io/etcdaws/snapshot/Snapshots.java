@@ -7,9 +7,11 @@ import io.etcdaws.files.FileTooLargeException;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.EarlierSnapshots;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.backup.Retention;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -41,7 +44,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>One more, {@code GROUP/CLUSTER/TIME.drilled}, names the snapshot that was last restored by a {@link Drill}. If a drill has failed
- * since, {@code GROUP/CLUSTER/TIME.failed} says why.
+ * since, {@code GROUP/CLUSTER/TIME.failed} says why. See also {@link SuspectMarks}.
  */
 public final class Snapshots {
     static final String DATA = ".db.gz";
@@ -56,20 +59,29 @@ public final class Snapshots {
     private final SnapshotStore store;
     private final String prefix;
     private final boolean beforeRestore;
+    private final Provenance provenance;
+    private final SuspectMarks marks;
 
-    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore) {
+    private Snapshots(SnapshotStore store, String prefix, boolean beforeRestore, Provenance provenance) {
+        this.provenance = provenance;
+        this.marks = new SuspectMarks(store, prefix);
         this.beforeRestore = beforeRestore;
         this.store = store;
         this.prefix = prefix;
     }
 
     public static Snapshots of(SnapshotStore store, String group) {
-        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false);
+        return new Snapshots(store, URLEncoder.encode(group, UTF_8) + "/", false, Provenance.UNKNOWN);
     }
 
     /** The same, but what it saves is marked as the state before a restore. */
     public Snapshots beforeRestore() {
-        return new Snapshots(store, prefix, true);
+        return new Snapshots(store, prefix, true, provenance);
+    }
+
+    /** The same, but what it saves has this provenance. */
+    public Snapshots from(Provenance member) {
+        return new Snapshots(store, prefix, beforeRestore, member);
     }
 
     /** The names of the groups that have snapshots in a store, sorted. */
@@ -77,7 +89,7 @@ public final class Snapshots {
         List<String> groups = new ArrayList<>();
         for (String directory : store.directories()) {
             if (ENCODED.matcher(directory).matches()
-                    && new Snapshots(store, directory + "/", false)
+                    && new Snapshots(store, directory + "/", false, Provenance.UNKNOWN)
                             .ids(DESCRIPTION::equals)
                             .findAny()
                             .isPresent()) {
@@ -110,9 +122,10 @@ public final class Snapshots {
                         .ifPresent(cluster -> unlisted.putIfAbsent(cluster, failure)));
         List<Snapshot> readable = new ArrayList<>();
         List<Catalog.Unreadable> unreadable = new ArrayList<>();
+        Set<SnapshotId> marked = marks.in(names);
         for (SnapshotId id : ids(names, Snapshots::isSnapshot).toList()) {
             try {
-                find(id).ifPresent(readable::add);
+                find(id).map(it -> marked.contains(id) ? it.asSuspect() : it).ifPresent(readable::add);
             } catch (IOException e) {
                 unreadable.add(new Catalog.Unreadable(id, e));
             }
@@ -135,19 +148,54 @@ public final class Snapshots {
         return store + "/" + prefix;
     }
 
-    /** The newest readable snapshot of a cluster. One from the future, of a node whose clock was ahead, must not hide all others. */
+    /** The newest readable snapshot of a cluster that is not suspect. One from the future, of a node whose clock was ahead, must not hide all others. */
     public Optional<SnapshotId> newest(ClusterId cluster, Instant now) throws IOException {
-        return newest(ids(DESCRIPTION::equals).filter(id -> id.cluster().equals(cluster)), now);
+        return newest(unmarked().filter(id -> id.cluster().equals(cluster)), now);
     }
 
     /** The same of any cluster. */
     public Optional<SnapshotId> newest(Instant now) throws IOException {
-        return newest(ids(DESCRIPTION::equals), now);
+        return newest(unmarked(), now);
     }
 
     Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
-        return ids.filter(id -> !id.at().isAfter(now) && readable(id).isPresent())
+        return ids.filter(id -> !id.at().isAfter(now)
+                        && readable(id).filter(it -> !it.isSuspect()).isPresent())
                 .findFirst();
+    }
+
+    /** The snapshots with a description and without a mark, the newest first. */
+    public Stream<SnapshotId> unmarked() throws IOException {
+        List<String> names = store.list(prefix);
+        Set<SnapshotId> marked = marks.in(names);
+        return ids(names, DESCRIPTION::equals).filter(id -> !marked.contains(id));
+    }
+
+    /** The snapshot of this name, unless it cannot be read or is suspect. */
+    Optional<Snapshot> trusted(SnapshotId id) throws IOException {
+        return marks.has(id) ? Optional.empty() : readable(id).filter(it -> !it.isSuspect());
+    }
+
+    /**
+     * Marks the snapshots that a member has saved since it last agreed with the others, and returns them.
+     *
+     * @param agreedAt by the store's clock
+     */
+    List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
+        List<Snapshot> own = catalog().readable().stream()
+                .filter(it -> it.id().cluster().equals(differing.cluster()))
+                .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
+                .toList();
+        Instant from = Provenance.suspectFrom(
+                agreedAt, own.stream().map(Snapshot::provenance).toList());
+        List<SnapshotId> suspect = own.stream()
+                .filter(it -> !it.isSuspect() && !it.takenAt().isBefore(from))
+                .map(Snapshot::id)
+                .toList();
+        for (SnapshotId id : suspect) {
+            writer().writeText(SuspectMarks.nameOf(id), id + " is suspect, because " + Provenance.WHY_SUSPECT + "\n");
+        }
+        return suspect;
     }
 
     /** The description of a snapshot; empty if there is none that can be read. */
@@ -244,6 +292,10 @@ public final class Snapshots {
         return beforeRestore;
     }
 
+    Provenance provenance() {
+        return provenance;
+    }
+
     SnapshotWriter writer() {
         return new SnapshotWriter(this, store, prefix, Spool.Limits.USUAL);
     }
@@ -287,9 +339,13 @@ public final class Snapshots {
      */
     void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
+        Set<SnapshotId> marked = unneeded.isEmpty() ? Set.of() : marks.in(store.list(prefix, (name, why) -> {}));
         for (SnapshotId id : unneeded) {
             try {
                 delete(id);
+                if (marked.contains(id)) {
+                    store.delete(prefix + SuspectMarks.nameOf(id));
+                }
                 deleted.accept(id);
             } catch (IOException e) {
                 failure = Optional.of(e);

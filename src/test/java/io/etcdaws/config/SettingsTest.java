@@ -101,6 +101,7 @@ final class SettingsTest {
             membership.replace-timeout    | 9m                    | policy.periodic.replaceTimeout | PT30M -> PT9M
             reconcile.interval            | 1h                    | reconcile.interval             | PT30S -> PT1H
                                           |                       | policy.periodic.takeOverAfter  | PT1M30S -> PT3H
+            compare.interval-per-gb       | 4h                    | compareIntervalPerGigabyte     | PT30M -> PT4H
             snapshot.location             | s3://backups/etcd     | snapshots.location             | none -> s3://backups/etcd
             snapshot.interval             | 2h                    | snapshots.interval             | PT30M -> PT2H
             changes.interval              | 1s                    | changes.interval               | PT5S -> PT1S

@@ -43,7 +43,7 @@ final class FaultyStore implements SnapshotStore {
                 .put(content)
                 .put(hash)
                 .array());
-        return new MemberSnapshot(Samples.CLUSTER, List.of(Samples.A), "3.5.16", revision, data);
+        return new MemberSnapshot(Samples.CLUSTER, Samples.A.id(), List.of(Samples.A), "3.5.16", revision, data);
     }
 
     @Override

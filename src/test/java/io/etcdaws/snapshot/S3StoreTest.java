@@ -160,7 +160,12 @@ class S3StoreTest {
                 .array();
         return snapshots.saveFrom(
                 () -> new MemberSnapshot(
-                        Samples.CLUSTER, List.of(Samples.A), "3.6.5", 1, new ByteArrayInputStream(streamed)),
+                        Samples.CLUSTER,
+                        Samples.A.id(),
+                        List.of(Samples.A),
+                        "3.6.5",
+                        1,
+                        new ByteArrayInputStream(streamed)),
                 Samples.T0,
                 Samples.T0);
     }

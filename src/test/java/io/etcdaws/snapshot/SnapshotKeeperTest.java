@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Agreement.Verdict;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -38,6 +40,7 @@ class SnapshotKeeperTest {
     private boolean etcdAnswers = true;
     private boolean canBeRestored = true;
     private Duration storeAhead = Duration.ZERO;
+    private Agreement agreement = Agreement.UNKNOWN;
     private FaultyStore store;
     private int streams;
     private final List<String> drilled = new ArrayList<>();
@@ -202,6 +205,75 @@ class SnapshotKeeperTest {
         assertEquals(Optional.empty(), told.get(1).condition());
     }
 
+    private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
+        agreement = new Agreement(verdict, observation().identity(), agreedAt, List.of());
+    }
+
+    private List<String> suspect() throws IOException {
+        return snapshots.catalog().readable().stream()
+                .filter(Snapshot::isSuspect)
+                .map(it -> it.id().at().toString().substring(11, 16))
+                .toList();
+    }
+
+    @Test
+    void aMemberThatDiffersSavesNoneAndThoseSinceItAgreedAreMarkedOnProof() throws IOException {
+        rounds(25, Duration.ofMinutes(1));
+        Optional<Instant> agreedAt = Optional.of(now);
+        verdict(Verdict.AGREES, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        verdict(Verdict.DIFFERS, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        assertEquals(4, streams);
+        assertEquals(List.of(), suspect());
+
+        verdict(Verdict.PROVEN_TO_DIFFER, agreedAt);
+        rounds(60, Duration.ofMinutes(1));
+        assertEquals(4, streams);
+        assertEquals(List.of("13:30", "13:00"), suspect());
+        assertEquals(
+                "c1/2026-01-01T123000Z",
+                told.get(told.size() - 1).newest().orElseThrow().toString());
+    }
+
+    @Test
+    void afterARestartTheSnapshotsSayWhenTheMemberLastAgreed() throws IOException {
+        rounds(25, Duration.ofMinutes(1));
+        verdict(Verdict.AGREES, Optional.of(now));
+        rounds(30, Duration.ofMinutes(1));
+        start();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        round();
+        assertEquals(List.of("13:00"), suspect());
+    }
+
+    @Test
+    void marksAfterTheRebuildIfTheStoreWasDownAndSavesAGoodOne() throws IOException {
+        round();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        store.failOnce(".txt", new IOException("503"));
+        round();
+        assertEquals(List.of(), suspect());
+        agreement = Agreement.UNKNOWN;
+        rounds(5, Duration.ofMinutes(1));
+        assertEquals(List.of("12:00"), suspect());
+        assertEquals(
+                "[c1/2026-01-01T121300Z, c1/2026-01-01T120000Z]",
+                snapshots.list().toString());
+    }
+
+    @Test
+    void deletesASuspectSnapshotWithItsMarkADayAfterAGoodOne() throws IOException {
+        round();
+        verdict(Verdict.PROVEN_TO_DIFFER, Optional.empty());
+        rounds(3, Duration.ofDays(1));
+        assertEquals(List.of("12:00"), suspect());
+        agreement = Agreement.UNKNOWN;
+        round();
+        assertEquals(List.of(), store.list("etcd/c1/suspect-"));
+        assertEquals("[c1/2026-01-04T120000Z]", snapshots.list().toString());
+    }
+
     private String drill(Snapshots in, Snapshot snapshot, Observation seen) throws IOException {
         drilled.add(snapshot.id().toString());
         if (!canBeRestored) {
@@ -218,7 +290,7 @@ class SnapshotKeeperTest {
     }
 
     private void round() {
-        keeper.run(new SnapshotKeeper.Observed(observation()));
+        keeper.run(new SnapshotKeeper.Observed(observation(), agreement));
     }
 
     private CompletionStage<MemberSnapshot> stream() {

@@ -421,7 +421,8 @@ class SnapshotsTest {
     }
 
     private static MemberSnapshot member(byte[] data) {
-        return new MemberSnapshot(ID.cluster(), List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(data));
+        return new MemberSnapshot(
+                ID.cluster(), Samples.A.id(), List.of(Samples.A), "3.5.16", 42, new ByteArrayInputStream(data));
     }
 
     /** Appends the hash to the content, as etcd does in a snapshot stream. */

@@ -101,11 +101,12 @@ class SpoolTest {
                 streamClosed.complete(true);
             }
         };
-        return Spool.start(new MemberSnapshot(Samples.CLUSTER, List.of(), "3.6.7", 1, data), limits, spool -> {
-            while (data.available() > 0) {
-                spool.write(data.readNBytes(200_000));
-            }
-        });
+        return Spool.start(
+                new MemberSnapshot(Samples.CLUSTER, Samples.A.id(), List.of(), "3.6.7", 1, data), limits, spool -> {
+                    while (data.available() > 0) {
+                        spool.write(data.readNBytes(200_000));
+                    }
+                });
     }
 
     private static byte[] stored(Spool spool) throws IOException {

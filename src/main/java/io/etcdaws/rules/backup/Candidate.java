@@ -23,6 +23,8 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
         SNAPSHOT,
         /** The state that a restore saved before it replaced a cluster. Somebody wanted to get rid of it. */
         BEFORE_RESTORE,
+        /** In the group's store, but from a member whose data differed, see {@link Provenance}. */
+        SUSPECT,
         /** A database on this node's disk. */
         DATABASE,
         /** An etcd that provides a snapshot, on this node or another one. It needs no quorum for that. */
@@ -84,7 +86,7 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
     }
 
     boolean isStored() {
-        return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE;
+        return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.SUSPECT;
     }
 
     @Override

@@ -76,6 +76,14 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SNAPSHOT), until, Optional.empty());
     }
 
+    /** Why a later snapshot of that group than the chosen one is not taken. */
+    public static Optional<String> suspectOfAnotherGroup(
+            List<Candidate> snapshots, Candidate chosen, Optional<Instant> until) {
+        return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SUSPECT), until, Optional.empty())
+                .filter(it -> it.version().isNewerThan(chosen.version(), Optional.empty()))
+                .map(it -> "the later snapshot " + it + " is suspect, because " + Provenance.WHY_SUSPECT);
+    }
+
     /** Of the newest cluster, the one with the latest changes, whatever the clocks said. */
     private static Optional<Candidate> latestOf(
             Stream<Candidate> all, Optional<Instant> until, Optional<ClusterTag> tag) {
@@ -111,6 +119,10 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .forEach((id, why) ->
                         lines.add("Skipping the snapshots of cluster " + id + ", because etcd-aws " + why));
         known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
+        suspectAfter(chosen).ifPresent(it -> lines.add("Skipping a later snapshot: " + distrust(it)));
+        if (chosen.kind() == Kind.SUSPECT) {
+            lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
+        }
         // Revisions cannot be compared with those of a file.
         String lost = chosen.version().cluster().isPresent()
                 ? "Later changes that will be lost: "
@@ -132,6 +144,21 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .ifPresent(old -> lines.add("An earlier cluster of this group has left a snapshot with more changes: "
                         + old + ". To restore it instead, run: " + commandFor(old)));
         return lines;
+    }
+
+    private Optional<Candidate> suspectAfter(Candidate chosen) {
+        return highestOf(suspects().filter(it -> isNewer(it, chosen)));
+    }
+
+    private Stream<Candidate> suspects() {
+        return known.candidates().stream()
+                .filter(it -> it.kind() == Kind.SUSPECT)
+                .filter(it -> wish.until().filter(it.version().at()::isAfter).isEmpty());
+    }
+
+    private String distrust(Candidate suspect) {
+        return suspect + " is suspect, because " + Provenance.WHY_SUSPECT + ". To restore it nevertheless, run: "
+                + commandFor(suspect);
     }
 
     /** All that runs or lies on a disk, and the newest snapshot. */
@@ -167,6 +194,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         return highestOf(known.candidates().stream()
                         .filter(it -> it.kind() == Kind.OUT_OF_REACH && !wish.isDeliberate()))
                 .flatMap(Candidate::whyOutOfReach)
+                .or(() -> highestOf(suspects()).map(this::distrust))
                 .or(() -> known.whyIncomplete()
                         .map(why -> "found no data to restore. Name a file, or correct this: etcd-aws " + why));
     }
@@ -176,6 +204,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .flatMap(Candidate::whyOutOfReach)
                 .map(why -> "newer data exists, but " + why)
                 .or(() -> known.gaps().stream().findFirst().map(gap -> "newer data may exist, because etcd-aws " + gap))
+                .or(() -> suspectAfter(chosen).map(it -> "newer data exists, but " + distrust(it)))
                 .or(() -> possibleLoss(chosen));
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.backup;
 
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import java.time.Duration;
 
@@ -17,8 +18,8 @@ public record RecorderTurn(int rank, boolean eligible) {
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 
     /** The turn of the node that has observed this. */
-    public static RecorderTurn of(Observation seen) {
-        SnapshotTurn turn = SnapshotTurn.of(seen);
+    public static RecorderTurn of(Observation seen, Agreement agreement) {
+        SnapshotTurn turn = SnapshotTurn.of(seen, agreement);
         return new RecorderTurn(turn.rank(), turn.eligible());
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.backup;
 
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
@@ -18,14 +19,15 @@ import java.util.Optional;
  * <p>This only avoids double work: if two nodes save at the same time, the store keeps one of the two.
  *
  * @param rank how many nodes come before this one
- * @param eligible whether this node has a member that can be asked for a snapshot
+ * @param eligible whether this node has a member that can be asked for a snapshot, and whose data does not differ
  */
 public record SnapshotTurn(int rank, boolean eligible) {
     /** The turn of the node that has observed this. */
-    public static SnapshotTurn of(Observation seen) {
+    public static SnapshotTurn of(Observation seen, Agreement agreement) {
         Optional<SeenCluster> cluster = SeenCluster.in(seen);
         List<Member> order = cluster.map(it -> order(it.view())).orElse(List.of());
         Optional<Member> own = seen.identity()
+                .filter(identity -> !agreement.differs(identity))
                 .flatMap(identity -> order.stream()
                         .filter(member -> member.id().equals(identity.member()))
                         .findFirst());

@@ -113,11 +113,12 @@ public final class Checkup {
 
     private static String checkOf(Condition.Kind kind) {
         return switch (kind) {
-            case FEW_ZONES, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
+            case FEW_ZONES, ZONE_HOLDS_QUORUM, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
             case TAG_DIFFERS, TAG_REFUSED -> "tag";
             case NO_QUORUM, ETCD_HANGS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
+            case DATA_DIFFERS -> DataComparison.NAME;
             case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
             case RECORDING_BEHIND, RECORDING_GAP -> "changes";
             case DRILL_FAILED -> "restore drill";

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -89,6 +90,7 @@ public final class Conditions {
             checkVersionSkew(view);
             checkNoSpace(view);
             checkEvenVoters(view);
+            checkZoneHoldsQuorum(view);
             checkTag(view);
         });
         found.withoutQuorum().ifPresent(this::checkNoQuorum);
@@ -301,11 +303,33 @@ public final class Conditions {
                     Kind.FEW_ZONES,
                     "all instances of group " + group.name() + " are in one availability zone, "
                             + String.join("", zones),
-                    "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
-                            + " --auto-scaling-group-name "
-                            + Shell.quote(group.name())
-                            + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET");
+                    toUseThreeZones());
         }
+    }
+
+    /** Not while an instance is replaced, and not for what other conditions say: one zone, or two voters. */
+    private void checkZoneHoldsQuorum(ClusterView view) {
+        int voters = view.voters().size();
+        Map<String, Long> zones = group.expected().stream()
+                .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.counting()));
+        if (voters < 3 || zones.size() < 2 || !matchesGroup(view)) {
+            return;
+        }
+        zones.forEach((zone, there) -> {
+            if (voters - there < ClusterView.quorumOf(voters)) {
+                add(
+                        Kind.ZONE_HOLDS_QUORUM,
+                        "the loss of availability zone " + zone + " would cost the quorum: it has " + there + " of the "
+                                + voters + " voters",
+                        "use an odd number of instances, and " + toUseThreeZones());
+            }
+        });
+    }
+
+    private String toUseThreeZones() {
+        return "give the group subnets in three availability zones: aws autoscaling update-auto-scaling-group"
+                + " --auto-scaling-group-name " + Shell.quote(group.name())
+                + " --vpc-zone-identifier SUBNET,SUBNET,SUBNET";
     }
 
     private void checkEvenVoters(ClusterView view) {

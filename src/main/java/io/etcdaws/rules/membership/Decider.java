@@ -101,8 +101,8 @@ public final class Decider {
             case REPLACE_ROOT_VOLUME -> periodic.flatMap(PeriodicRules::replaceRootVolume);
             case WAIT_FOR_OTHERS -> periodic.flatMap(PeriodicRules::waitForOthers);
             case NO_CHANGE_NEEDED -> periodic.map(PeriodicRules::keepMembers);
-            // It runs beside the rounds, see Defragmentation.
-            case DEFRAGMENT -> Optional.empty();
+            // They run beside the rounds, see Defragmentation, Findings, CorruptAlarm and SlowLeader.
+            case DEFRAGMENT, COMPARE_DATA, END_CORRUPT_ALARM, LEAVE_SLOW_DISK -> Optional.empty();
         };
     }
 

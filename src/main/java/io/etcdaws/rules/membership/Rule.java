@@ -33,7 +33,10 @@ public enum Rule {
     REPLACE_ROOT_VOLUME,
     WAIT_FOR_OTHERS,
     NO_CHANGE_NEEDED,
-    DEFRAGMENT;
+    DEFRAGMENT,
+    COMPARE_DATA,
+    END_CORRUPT_ALARM,
+    LEAVE_SLOW_DISK;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
 

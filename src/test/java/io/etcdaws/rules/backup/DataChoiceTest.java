@@ -236,6 +236,36 @@ class DataChoiceTest {
     }
 
     @Test
+    void refusesToChooseBetweenASuspectSnapshotAndAnOlderOne() {
+        Candidate good = snapshot(10);
+        stored(Kind.SUSPECT, 0xc1, 20);
+        assertRefusesUntilTheLossIsAccepted(good, "To restore it nevertheless, run: etcd-aws snapshot restore s20");
+        assertTrue(DataChoice.suspectOfAnotherGroup(candidates, good, Optional.empty())
+                .isPresent());
+    }
+
+    @Test
+    void goesBackBeyondASuspectSnapshotAndSaysSo() {
+        Candidate good = snapshot(10);
+        Candidate suspect = stored(Kind.SUSPECT, 0xc1, 20);
+        serving(60);
+        replace = true;
+        assertRestores(good);
+        assertTrue(warnings(good).contains("Skipping a later snapshot: s20"), warnings(good));
+        assertTrue(warnings(suspect).contains("This snapshot is suspect"), warnings(suspect));
+    }
+
+    @Test
+    void namesASuspectSnapshotOnlyIfNoGoodOneIsLater() {
+        stored(Kind.SUSPECT, 0xc1, 20);
+        assertEquals(Optional.empty(), choice().latest());
+        assertTrue(choice().whyNoneIsUsable().orElseThrow().endsWith("etcd-aws snapshot restore s20"));
+        Candidate good = snapshot(30);
+        assertRestores(good);
+        assertEquals("", warnings(good));
+    }
+
+    @Test
     void noticesChangesAfterThePlan() {
         Candidate planned = withoutQuorum(1, 60);
         DataChoice choice = choice();

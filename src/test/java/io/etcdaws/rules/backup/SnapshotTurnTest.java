@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.model.Agreement;
 import io.etcdaws.rules.membership.Scene;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,14 +24,14 @@ class SnapshotTurnTest {
     @CsvSource({"b, 0, true", "c, 1, true", "a, 2, true", "d, 3, false"})
     void followersComeBeforeTheLeaderAndLearnersNever(String self, int rank, boolean eligible) {
         assertEquals(
-                new SnapshotTurn(rank, eligible), SnapshotTurn.of(scene(self).observation()));
+                new SnapshotTurn(rank, eligible), SnapshotTurn.of(scene(self).observation(), Agreement.UNKNOWN));
     }
 
     @Test
     void skipsAMemberThatDoesNotServe() {
         Scene scene = scene("c").peer("b", "silent");
 
-        assertEquals(new SnapshotTurn(0, true), SnapshotTurn.of(scene.observation()));
+        assertEquals(new SnapshotTurn(0, true), SnapshotTurn.of(scene.observation(), Agreement.UNKNOWN));
     }
 
     @Test

@@ -164,6 +164,21 @@ class ConditionsTest {
     }
 
     @Test
+    void aZoneWhoseLossWouldCostTheQuorumIsNamed() {
+        String alsoInA = C.replace("zone=c", "zone=a");
+        has(
+                Kind.ZONE_HOLDS_QUORUM,
+                "zone a would cost the quorum: it has 2 of the 3",
+                "three availability zones",
+                scene(A, B, alsoInA));
+        has(Kind.ZONE_HOLDS_QUORUM, "it has 2 of the 4", "odd number", scene(A, B, C, D));
+        hasNot(Kind.ZONE_HOLDS_QUORUM, scene(A, B, C, D).desired(3));
+        hasNot(Kind.ZONE_HOLDS_QUORUM, scene(A, B, C));
+        hasNot(Kind.ZONE_HOLDS_QUORUM, scene(A, D, alsoInA));
+        hasNot(Kind.ZONE_HOLDS_QUORUM, scene(A, B));
+    }
+
+    @Test
     void anEvenNumberOfVotersIsReportedIfTheGroupWantsIt() {
         Scene four = scene(A, B, C, D);
         has(Kind.EVEN_VOTERS, "4 voters", "--desired-capacity 5", four);

@@ -2,14 +2,16 @@ package io.etcdaws.rules.membership;
 
 import io.etcdaws.model.Member;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
 import io.etcdaws.rules.maintenance.MaintenanceStep.Defragment;
 import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
+import io.etcdaws.rules.maintenance.SlowLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The {@link Invariants} of rule {@code defragment}, whose steps are no decisions. */
+/** The {@link Invariants} of the rules that run beside the rounds, whose steps are no decisions. */
 final class MaintenanceInvariants {
     private MaintenanceInvariants() {}
 
@@ -33,6 +35,17 @@ final class MaintenanceInvariants {
             broken.add("the leadership goes from the leader to another voter");
         }
         return broken;
+    }
+
+    /** Of a comparison in which only the leader has other data. */
+    static List<String> brokenBy(Comparison comparison, World world) {
+        boolean sound = comparison.differing().stream().allMatch(it -> leads(it, world) && world.voters.size() > 2);
+        return sound ? List.of() : List.of("only a majority says that a member differs");
+    }
+
+    static List<String> brokenBy(SlowLeader.Move move, World world) {
+        boolean fit = move.to().voter() && !leads(move.to(), world) && isUpToDate(move.to(), world);
+        return fit ? List.of() : List.of("the leadership goes to another healthy voter that is up to date");
     }
 
     /** A member may serve at another address than its listed one. */

@@ -3,13 +3,23 @@ package io.etcdaws.rules.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EtcdVersion;
+import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.model.SeenCluster;
+import io.etcdaws.rules.comparison.Comparison;
+import io.etcdaws.rules.comparison.ComparisonSchedule;
+import io.etcdaws.rules.comparison.CorruptAlarm;
 import io.etcdaws.rules.maintenance.Defragmentation;
+import io.etcdaws.rules.maintenance.FormerLeaders;
+import io.etcdaws.rules.maintenance.LogWrites;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.maintenance.SlowLeader;
 import io.etcdaws.rules.membership.Decision.WaitForOtherNode;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,11 +45,13 @@ class SmallWorldsTest {
 
     /** The decisions of each rule. Detects one that the worlds no longer reach. */
     private static final String REACHED = """
+            compare-data: distrust
             complete-launch: complete launching
             confirm-group-loss: wait for time
             continue-as-member: write new
             correct-peer-url: change membership, wait for other node
             defragment: defragment, transfer leadership, wait
+            end-corrupt-alarm: disarm
             enter-warm-pool: complete launching, complete terminating
             follow-members: wait for others, write proxy
             form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
@@ -46,6 +59,7 @@ class SmallWorldsTest {
             join-cluster: change membership, refuse, wait for others, wait until safe
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
             leave-if-at-risk: change membership, transfer leadership, wait for others
+            leave-slow-disk: transfer
             no-change-needed: converged
             promote-learner: change membership, wait for other node
             refuse-copied-data: refuse, stop etcd
@@ -124,12 +138,41 @@ class SmallWorldsTest {
         if (own.isEmpty() || !Defragmentation.isTurnOf(world.seen)) {
             return;
         }
+        checkHealth(world, SeenCluster.withQuorum(world.seen).orElseThrow());
         for (boolean all : List.of(true, false)) {
             MaintenanceStep step = Defragmentation.next(
                     world.seen, (member, database) -> all || member.id().equals(own.get()));
             noteReached(Rule.DEFRAGMENT, Decisions.inWords(step.getClass()));
             noteBroken(MaintenanceInvariants.brokenBy(step, world), step, world);
         }
+    }
+
+    /** On the leader's node: its disk is slow, its hash differs, and etcd's alarm names a former member. */
+    private void checkHealth(World world, ClusterView view) {
+        List<Member> asked = ComparisonSchedule.order(world.seen, view);
+        Comparison comparison = new Comparison(
+                view.voters(),
+                asked.stream()
+                        .map(it -> Comparison.Reading.ofHash(it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
+                        .toList(),
+                Map.of());
+        comparison.differing().forEach(member -> noteReached(Rule.COMPARE_DATA, "distrust"));
+        noteBroken(MaintenanceInvariants.brokenBy(comparison, world), comparison, world);
+        CorruptAlarm.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
+            noteReached(Rule.END_CORRUPT_ALARM, end.kind());
+            noteBroken(asked.size() > 1 ? List.of("the alarm stays while a member differs") : List.of(), end, world);
+        });
+        SlowLeader disk = SlowLeader.NOT_MEASURED;
+        for (int round = 0; round < 4; round++) {
+            LogWrites healthy = new LogWrites(round * 100L, 0);
+            disk = disk.measured(
+                    new LogWrites(round * 100L, round * 100L),
+                    () -> view.members().stream().collect(Collectors.toMap(Member::id, it -> healthy)));
+        }
+        disk.move(world.seen, view, FormerLeaders.NONE).ifPresent(move -> {
+            noteReached(Rule.LEAVE_SLOW_DISK, move.intervention().kind());
+            noteBroken(MaintenanceInvariants.brokenBy(move, world), move, world);
+        });
     }
 
     private void noteReached(Rule rule, String kind) {

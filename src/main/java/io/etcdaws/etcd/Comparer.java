@@ -1,0 +1,204 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.EtcdVersion;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.rules.comparison.Comparison;
+import io.etcdaws.rules.comparison.Comparison.Reading;
+import io.etcdaws.rules.comparison.ComparisonSchedule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/**
+ * Reads the hashes for a {@link Comparison}, from the peer ports, which need no login and no quorum. It asks one member after the other,
+ * so that clients always find one that does not hash. Blocks.
+ */
+public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoints) {
+    /** etcd's name for the present revision. */
+    private static final long PRESENT = 0;
+
+    private static final String COMPACTED = "it has compacted its history meanwhile";
+    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
+    private static final int ATTEMPTS = 3;
+    private static final int WAITS_FOR_REVISION = 10;
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    /** Compares all voters that serve. */
+    public Comparison all(Observation seen, ClusterView view) {
+        return new Reader(seen, view).compare(false);
+    }
+
+    /** Asks no more voters than a majority if they agree. */
+    public Comparison untilMajority(Observation seen, ClusterView view) {
+        return new Reader(seen, view).compare(true);
+    }
+
+    /** The hash at a revision, with the member's present compaction. Waits a moment for a member that is behind. */
+    public KeysHash hashAt(Endpoint of, long revision) {
+        KeysHash hash;
+        try {
+            hash = awaitHash(of, revision, LONGEST);
+        } catch (EtcdException e) {
+            if (!isCompacted(e)) {
+                throw e;
+            }
+            return ifStillAt(of, revision).orElseThrow(() -> e);
+        }
+        return hash.revision() == revision ? ifStillAt(of, revision).orElse(hash) : hash;
+    }
+
+    /**
+     * For the revision of a compaction, etcd answers with the hash that it computed before that compaction, or old releases with an error.
+     * Only the question for the present revision makes it read its data.
+     */
+    private Optional<KeysHash> ifStillAt(Endpoint of, long revision) {
+        return Optional.of(EtcdException.await(client.hash(of, PRESENT))).filter(it -> it.revision() == revision);
+    }
+
+    public static boolean isCompacted(EtcdException failure) {
+        return failure.detail().contains("required revision has been compacted");
+    }
+
+    private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
+        for (int waits = 0; ; waits++) {
+            try {
+                return EtcdException.await(client.hash(of, revision, limit));
+            } catch (EtcdException e) {
+                if (waits == WAITS_FOR_REVISION || !e.detail().contains("required revision is a future revision")) {
+                    throw e;
+                }
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
+    private final class Reader {
+        private final Observation seen;
+        private final ClusterView view;
+        private final List<Member> order;
+
+        /** What the members after the first are asked for. */
+        private long revision = PRESENT;
+
+        Reader(Observation seen, ClusterView view) {
+            this.seen = seen;
+            this.view = view;
+            this.order = ComparisonSchedule.order(seen, view);
+        }
+
+        Comparison compare(boolean majorityIsEnough) {
+            List<Reading> before = revisions();
+            Comparison hashes = hashes(majorityIsEnough);
+            for (int attempt = 1; attempt < ATTEMPTS && wasOvertaken(hashes); attempt++) {
+                hashes = hashes(majorityIsEnough);
+            }
+            if (hashes.showsDifference()) {
+                return confirmed(hashes, this::hash);
+            }
+            Comparison revisions = new Comparison(view.voters(), before, Map.of());
+            // etcd reads the revision and the index one after the other, so they only belong together if both stay the
+            // same.
+            Comparison resting = revisions.showsDifference() ? confirmed(revisions, this::revision) : revisions;
+            return resting.showsDifference() ? resting : hashes;
+        }
+
+        private static boolean wasOvertaken(Comparison hashes) {
+            return !hashes.isAtOnePoint() || hashes.unread().containsValue(COMPACTED);
+        }
+
+        private Comparison hashes(boolean majorityIsEnough) {
+            List<Reading> readings = new ArrayList<>();
+            Map<Member, String> unread = new HashMap<>();
+            view.voters().stream()
+                    .filter(voter -> !order.contains(voter))
+                    .forEach(voter ->
+                            unread.put(voter, "it " + view.stateOf(voter).describe()));
+            revision = PRESENT;
+            for (Member member : order) {
+                try {
+                    readings.add(readings.isEmpty() ? firstHash(member) : hash(member));
+                } catch (EtcdException e) {
+                    unread.put(member, isCompacted(e) ? COMPACTED : e.detail());
+                }
+                if (majorityIsEnough && new Comparison(view.voters(), readings, unread).isUnanimous()) {
+                    break;
+                }
+            }
+            return new Comparison(view.voters(), readings, unread);
+        }
+
+        private Reading firstHash(Member member) {
+            KeysHash hash = awaitHash(endpoint(member), PRESENT, limit(member));
+            // See ifStillAt.
+            revision = hash.revision() == hash.compacted() ? PRESENT : hash.revision();
+            return Reading.ofHash(member, version(member), hash.revision(), hash.compacted(), hash.hash());
+        }
+
+        private Reading hash(Member member) {
+            KeysHash hash = awaitHash(endpoint(member), revision, limit(member));
+            long at = revision == PRESENT ? hash.revision() : revision;
+            return Reading.ofHash(member, version(member), at, hash.compacted(), hash.hash());
+        }
+
+        /**
+         * Keeps only the readings that a member gives twice. If all keys are deleted, a hash also depends on how far a compaction has
+         * come.
+         */
+        private Comparison confirmed(Comparison first, Function<Member, Reading> read) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+            Comparison result = first;
+            for (Reading reading : first.readings()) {
+                try {
+                    if (!read.apply(reading.member()).equals(reading)) {
+                        result = result.without(reading.member(), "its answer changed during the comparison");
+                    }
+                } catch (EtcdException e) {
+                    result = result.without(reading.member(), e.detail());
+                }
+            }
+            return result;
+        }
+
+        private List<Reading> revisions() {
+            List<Reading> readings = new ArrayList<>();
+            for (Member member : order) {
+                try {
+                    readings.add(revision(member));
+                } catch (EtcdException e) {
+                    // The hashes decide without it, and report a member that does not answer.
+                }
+            }
+            return readings;
+        }
+
+        private Reading revision(Member member) {
+            MembersApi.Status status = EtcdException.await(client.status(endpoint(member)));
+            return Reading.ofRevision(member, version(member), status.index(), status.revision());
+        }
+
+        /** A disk may have to read the whole file. */
+        private Duration limit(Member member) {
+            return Duration.ofSeconds(10 + view.databaseOf(member).size() / SLOWEST_BYTES_PER_SECOND);
+        }
+
+        private EtcdVersion version(Member member) {
+            return EtcdVersion.parse(((PeerState.Serving) view.stateOf(member)).version());
+        }
+
+        private Endpoint endpoint(Member member) {
+            return endpoints.apply(seen.addressOf(member, view.id()).orElseThrow());
+        }
+    }
+}

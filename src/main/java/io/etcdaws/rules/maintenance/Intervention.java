@@ -1,0 +1,12 @@
+package io.etcdaws.rules.maintenance;
+
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.rules.membership.Reason;
+
+/**
+ * What a rule does beside the rounds, for the audit log and the page. It does not change the members.
+ *
+ * @param kind one word for programs
+ * @param text for people, such as {@code disarm the CORRUPT alarm}
+ */
+public record Intervention(String kind, String text, ClusterView basis, Reason reason) {}

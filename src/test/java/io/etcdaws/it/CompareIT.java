@@ -1,0 +1,244 @@
+package io.etcdaws.it;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.MemberId;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Members of a real etcd whose data differs, and others whose data only seems to. */
+class CompareIT extends WholeProgramTest {
+    private static final String SAME = "ok    same data: 3 of 3 voters were compared";
+
+    private LabNode withStore(LabNode node) {
+        directory.resolve("store").toFile().mkdirs();
+        return node.with(
+                "ETCD_AWS_SNAPSHOT_LOCATION", directory.resolve("store").toUri().toString());
+    }
+
+    private LabGroup servingWithStore(Etcd version) {
+        LabGroup group = groupOf(3, version).serving();
+        group.nodes().forEach(this::withStore);
+        WrongValue.writeRight(group.node(0));
+        return group;
+    }
+
+    private static void assertSays(String text, Result result) {
+        assertTrue(result.stdout().contains(text), result::toString);
+    }
+
+    private static boolean hasLogged(LabNode node, String text) {
+        return ProgramLogs.messages(node).anyMatch(line -> line.contains(text));
+    }
+
+    private static void compact(LabNode node) {
+        EtcdGateway.status(node, Duration.ofSeconds(5))
+                .join()
+                .map(status -> status.getAsJsonObject("header").get("revision").getAsString())
+                .ifPresent(revision -> EtcdGateway.ask(
+                                node, "kv/compaction", Map.of("revision", revision), Duration.ofSeconds(5))
+                        .join());
+    }
+
+    /** etcd has a stored hash for the revision of a compaction, which does not show later damage. */
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
+    void doctorNamesTheMemberThatDiffersAlsoRightAfterACompaction(Etcd version) {
+        LabGroup group = servingWithStore(version);
+        compact(group.node(0));
+        assertSays(SAME, group.node(0).run("doctor"));
+
+        WrongValue.plant(group.node(1));
+        Result doctor = group.node(0).run("doctor");
+        assertEquals(10, doctor.exitCode());
+        assertSays("FAIL  same data: the data of " + group.node(1).id() + " differs", doctor);
+    }
+
+    @Test
+    @Capability
+    void theDrillFindsAWrongValueOfTheMemberThatSaved() {
+        LabGroup group = servingWithStore(Etcd.CURRENT);
+        LabNode sick = group.node(0);
+        WrongValue.plant(sick);
+        // With another member away, no majority can tell who is wrong.
+        group.node(2).killEtcd();
+        sick.run("snapshot", "save").succeeded();
+        assertEnds(8, "the restored keys differ from the cluster's", sick.run("snapshot", "verify"));
+
+        group.node(2).startEtcd();
+        LabGroup.awaitHealthy(group.nodes());
+        assertEnds(7, "the data of " + sick.id() + " differs", sick.run("snapshot", "save"));
+        group.node(1).run("snapshot", "save").succeeded();
+        assertSays(
+                "has the same keys as the cluster (compared with "
+                        + group.node(2).id() + ")",
+                sick.run("snapshot", "verify"));
+    }
+
+    @Test
+    void aDrillThatComparedNothingDoesNotPassAndNamesTheCause() {
+        LabNode node = withStore(groupOf(1).serving().node(0));
+        WrongValue.writeRight(node);
+        node.run("snapshot", "save").succeeded();
+
+        node.with("ETCD_AWS_ETCD_PEER_PORT", "2390");
+        assertEnds(8, "gives no hash: ", node.run("snapshot", "verify"));
+        node.with("ETCD_AWS_ETCD_PEER_PORT", "2380");
+        WrongValue.writeRight(node);
+        compact(node);
+        assertEnds(7, "the cluster has compacted its history since", node.run("snapshot", "verify"));
+        node.killEtcd();
+        assertEnds(7, "no member of its cluster", node.run("snapshot", "verify"));
+        assertSays("no snapshot was ever restored in a drill", node.run("doctor"));
+    }
+
+    @Test
+    void theFollowerThatSavesIsFoundAndItsSnapshotsAreMarked() {
+        // Snapshots are more frequent than comparisons, so some have the wrong value.
+        LiveGroup live = live(groupOf(3), node -> withStore(node).with("ETCD_AWS_SNAPSHOT_INTERVAL", "2s"))
+                .formed();
+        WrongValue.writeRight(live.leader());
+        Awaitility.await("a snapshot").until(() -> hasLogged(saver(live), "saved snapshot"));
+        LabNode sick = saver(live);
+        live.mayLeave(sick.id());
+        WrongValue.plant(sick);
+        Awaitility.await("the proof").until(() -> hasLogged(sick, "\"kind\":\"distrust\""));
+        Awaitility.await("the marks").until(() -> hasLogged(sick, "as suspect"));
+
+        LabNode sound =
+                live.running().stream().filter(node -> node != sick).findFirst().orElseThrow();
+        Awaitility.await("a good snapshot after the suspect ones").until(() -> {
+            List<String> lines = listed(sound);
+            return !lines.get(0).contains("suspect") && lines.stream().anyMatch(line -> line.contains(", suspect: "));
+        });
+        for (String line : listed(sound)) {
+            assertTrue(line.contains("suspect") || !dataOf(live, line).contains(WrongValue.WRONG), line);
+        }
+        assertFalse(hasLogged(sound, "\"kind\":\"distrust\""));
+        live.verify();
+        sound.withRelease("fb450a68").run("snapshot", "list").succeeded();
+    }
+
+    private static List<String> listed(LabNode node) {
+        return node.run("snapshot", "list")
+                .succeeded()
+                .lines()
+                .filter(line -> line.contains("  revision "))
+                .toList();
+    }
+
+    /** The follower with the lowest id. */
+    private static LabNode saver(LiveGroup live) {
+        LabNode leader = live.leader();
+        return live.running().stream()
+                .filter(node -> node != leader)
+                .min(Comparator.comparing(CompareIT::memberId))
+                .orElseThrow();
+    }
+
+    private static MemberId memberId(LabNode node) {
+        JsonObject status =
+                EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
+        return MemberId.parseHex(EtcdGateway.id(status.getAsJsonObject("header"), "member_id"));
+    }
+
+    private String dataOf(LiveGroup live, String listed) {
+        Path file = directory.resolve("store/" + live.group().name() + "/" + listed.split(" ", 2)[0] + ".db.gz");
+        return assertDoesNotThrow(() -> {
+            try (InputStream data = new GZIPInputStream(Files.newInputStream(file))) {
+                return new String(data.readAllBytes(), StandardCharsets.ISO_8859_1);
+            }
+        });
+    }
+
+    @Test
+    void theAlarmOfARemovedMemberEndsAndWritesContinue() {
+        LiveGroup live = live(groupOf(3)).formed();
+        LabNode leader = live.leader();
+        LabNode sick = live.follower();
+        MemberId member = memberId(sick);
+        live.withoutInvariants();
+        Map<String, String> alarm = Map.of("action", "ACTIVATE", "memberID", member.toDecimal(), "alarm", "CORRUPT");
+        assertTrue(EtcdGateway.ask(leader, "maintenance/alarm", alarm, Duration.ofSeconds(20))
+                .join()
+                .isPresent());
+        Awaitility.await("the condition").until(() -> hasLogged(leader, "etcd refuses writes"));
+        assertNotEquals(0, leader.etcdctl("put", "key", "value").exitCode());
+
+        leader.changeMembers("member", "remove", member.toString());
+        WrongValue.writeRight(leader);
+        LabGroup.awaitMembers(live.running());
+        assertTrue(live.running().stream().anyMatch(node -> hasLogged(node, "\"rule\":\"end-corrupt-alarm\"")));
+    }
+
+    @Test
+    void findsNoDifferenceUnderWritesCompactionsDefragmentationsAndRestarts() {
+        LiveGroup live = live(groupOf(3), node -> node.with("ETCD_AWS_RECONCILE_INTERVAL", "300ms"))
+                .formed();
+        List<LabNode> nodes = live.running();
+        Random random = new Random(1);
+        Supplier<LabNode> any = () -> nodes.get(random.nextInt(nodes.size()));
+        List<Repeater> load = List.of(
+                Repeater.start(Duration.ofMillis(5), () -> change(any.get(), random)),
+                Repeater.start(Duration.ofMillis(700), () -> compact(any.get())),
+                Repeater.start(
+                        Duration.ofMillis(1_500),
+                        () -> EtcdGateway.ask(any.get(), "maintenance/defragment", Map.of(), Duration.ofSeconds(10))
+                                .join()));
+        try {
+            for (int times = 1; times <= nodes.size(); times++) {
+                long wanted = times * 50L;
+                Awaitility.await("comparisons").until(() -> comparisons(nodes) >= wanted);
+                nodes.get(times - 1).killEtcd();
+                LabGroup.awaitHealthy(nodes);
+            }
+        } finally {
+            load.forEach(Repeater::stop);
+        }
+        assertEquals(
+                List.of(),
+                nodes.stream()
+                        .flatMap(ProgramLogs::messages)
+                        .filter(line -> line.contains("differ"))
+                        .toList());
+        live.verify();
+        assertSays(SAME, nodes.get(0).run("doctor"));
+    }
+
+    private static void change(LabNode node, Random random) {
+        String key = "changing/" + random.nextInt(50);
+        if (random.nextBoolean()) {
+            EtcdGateway.put(node, key, new byte[random.nextInt(20_000)], Duration.ofSeconds(2));
+        } else {
+            EtcdGateway.ask(node, "kv/deleterange", Map.of("key", EtcdGateway.encode(key)), Duration.ofSeconds(2))
+                    .join();
+        }
+    }
+
+    private static long comparisons(List<LabNode> nodes) {
+        return nodes.stream()
+                .flatMap(ProgramLogs::messages)
+                .filter(line -> line.startsWith("compared the data"))
+                .count();
+    }
+}
