@@ -17,6 +17,7 @@ ARGUMENTS = {
     "snapshot list": [""],
     "snapshot save": ["", "/var/tmp/copy.db"],
     "snapshot restore": ["latest --replace --yes"],
+    "undo": ["--prefix '*' --revision 1 --delete-new --yes"],
     "endpoints": ["--write /var/lib/etcd-aws/endpoints"],
 }
 # The variables of the units.

@@ -44,6 +44,7 @@ class ArchitectureTest {
             entry("snapshot", List.of("aws", "etcd")),
             entry("changes", List.of("etcd", "snapshot")),
             entry("restore", List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes")),
+            entry("undo", List.of("etcd", "reconcile", "snapshot", "changes")),
             entry("management", List.of("etcd", "reconcile", "view")),
             entry("sandbox", List.of("view")),
             entry("config", List.of("aws", "etcd", "peersfile", "datadir", "reconcile")),

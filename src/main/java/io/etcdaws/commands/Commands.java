@@ -41,6 +41,8 @@ public final class Commands {
                 new VerifyCommand(),
                 new PruneCommand(),
                 new RestoreCommand(),
+                new HistoryCommand(),
+                new UndoCommand(),
                 new DefragCommand(),
                 new RestartEtcdCommand());
     }

@@ -50,6 +50,12 @@ public final class DatabaseFile implements Closeable {
             highest.accumulate(key.getLong(0));
             return false;
         });
+        return Math.max(highest.get(), compacted());
+    }
+
+    /** The revision before which the history is deleted, or is being deleted; 0 if it is complete. */
+    public long compacted() throws IOException {
+        LongAccumulator highest = new LongAccumulator(Math::max, 0);
         visit("meta", (key, value) -> {
             if (StandardCharsets.ISO_8859_1.decode(key).toString().endsWith("CompactRev")) {
                 highest.accumulate(value.getLong(0));

@@ -166,6 +166,12 @@ final class LabNode {
         return start(program, arguments);
     }
 
+    /** Starts the jar, and answers its question with the first line that is written to this named pipe. */
+    Running startAnswering(Path pipe, String... arguments) {
+        Processes.run("mkfifo " + pipe);
+        return start(concat(List.of("sh", "-c", "exec \"$@\" <>\"$0\"", pipe.toString()), program), arguments);
+    }
+
     private Running start(List<String> command, String... arguments) {
         runs++;
         return Processes.start(directory, "run-" + runs, variables, concat(command, List.of(arguments)));

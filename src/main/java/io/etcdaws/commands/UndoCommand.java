@@ -1,0 +1,136 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.cli.Change;
+import io.etcdaws.cli.Invocation;
+import io.etcdaws.cli.Misuse;
+import io.etcdaws.cli.Option;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.config.TypedTime;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.KeySpace;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.undo.Selection;
+import io.etcdaws.undo.Dating;
+import io.etcdaws.undo.Difference;
+import io.etcdaws.undo.Undo;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Puts keys back as they were, in the running cluster. */
+final class UndoCommand implements Change<UndoCommand.Plan> {
+    /** Another node takes over the recording within 15 s. */
+    private static final Duration FOR_THE_RECORDER = Duration.ofSeconds(25);
+
+    private static final Option<TypedTime> AT = Option.of(
+            "--at",
+            "TIME",
+            TypedTime::parse,
+            "As they were at this time, such as 2026-12-17T12:00:00Z or '10 minutes ago'.");
+
+    private static final Option<Long> REVISION = Option.of(
+            "--revision",
+            "N",
+            UndoCommand::revision,
+            "As they were at this revision: one less than that of the mistake.");
+
+    private static final Option<Boolean> DELETE_NEW =
+            Option.flag("--delete-new", "Also delete the keys that were created since.");
+    private static final Option<Boolean> YES = Option.flag("--yes", "Do not ask for confirmation.");
+
+    record Plan(UndoReport report, KeySpace etcd) {}
+
+    @Override
+    public Usage usage() {
+        return Usage.of("undo", "Put keys back as they were, in the running cluster. It shows the difference first.")
+                .withDetails(
+                        "It reads etcd's own history, or the backup if that was compacted. It leaves keys with a lease alone, and never"
+                                + " overwrites a key that somebody changes meanwhile. If it is interrupted, run it again.")
+                .withArgument("KEY", KeyOptions.KEY)
+                .withOptions(
+                        KeyOptions.PREFIX,
+                        KeyOptions.EXCEPT,
+                        AT,
+                        REVISION,
+                        DELETE_NEW,
+                        KeyOptions.VALUES,
+                        YES,
+                        Options.CONFIG,
+                        Options.TIMEOUT)
+                .withExample(
+                        "undo --prefix /config/ --at '10 minutes ago' --dry-run",
+                        "Show how these keys differ from then.")
+                .withExample(
+                        "undo /config/color --revision 4710",
+                        "Take back what happened to one key from revision 4711 on.");
+    }
+
+    private static long revision(String text) {
+        if (!text.matches("[1-9][0-9]{0,17}")) {
+            throw new IllegalArgumentException("'" + text + "' is not a revision, which is a number from 1");
+        }
+        return Long.parseLong(text);
+    }
+
+    @Override
+    public Plan plan(Session session)
+            throws CommandFailed, CredentialsException, IOException, InterruptedException, Misuse {
+        Invocation invocation = session.invocation();
+        Selection selection = KeyOptions.selection(invocation);
+        if (invocation.has(AT) == invocation.has(REVISION)) {
+            throw new Misuse("name the moment with either --at or --revision; etcd-aws history shows both");
+        }
+        Optional<Instant> time = invocation.value(AT).map(TypedTime::instant);
+        if (time.filter(Instant.now()::isBefore).isPresent()) {
+            throw new Misuse("--at: " + time.get() + " is in the future");
+        }
+        invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
+        KeySources sources = KeySources.open(session);
+        KeySpace etcd = sources.etcd().orElseThrow(KeySources::noCluster);
+        long present = etcd.revision();
+        long revision = time.isPresent()
+                ? new Dating(sources.backup(), sources.scratch(), FOR_THE_RECORDER, session::say)
+                        .revisionAt(time.get(), present)
+                : invocation.value(REVISION).orElseThrow();
+        if (time.isEmpty() && revision > present) {
+            throw new Misuse("--revision: etcd is only at revision " + present);
+        }
+        Difference.Request request = new Difference.Request(
+                selection, revision, invocation.has(DELETE_NEW), invocation.has(KeyOptions.VALUES));
+        Difference difference = Difference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
+        return new Plan(new UndoReport(difference, present), etcd);
+    }
+
+    @Override
+    public Report describe(Plan plan) {
+        return plan.report().ofPlan();
+    }
+
+    @Override
+    public Report apply(Plan plan, Session session) throws CommandFailed {
+        Difference difference = plan.report().difference();
+        Undo undo = new Undo(plan.etcd(), session::say);
+        session.say(describe(plan).text().stripTrailing());
+        if (difference.writeCount() == 0) {
+            return plan.report().ofResult(undo);
+        }
+        if (!session.invocation().has(YES)
+                && !session.confirm("Change " + UndoReport.keys(difference.writeCount()) + "?")) {
+            throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
+        }
+        try {
+            undo.apply(difference);
+            return plan.report().ofResult(undo);
+        } catch (EtcdException e) {
+            return plan.report().ofInterruption(undo, ExitCode.ETCD_REFUSED, e);
+        } catch (IOException e) {
+            return plan.report().ofInterruption(undo, ExitCode.of(e), e);
+        }
+    }
+}

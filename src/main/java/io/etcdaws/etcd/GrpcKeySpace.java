@@ -1,0 +1,203 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Endpoint;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.ClientTransport;
+import org.apache.pekko.util.ByteString;
+
+/** The keys of a cluster, through gRPC calls to one of its voters. For one thread. */
+public final class GrpcKeySpace implements KeySpace {
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    private static final ByteString ZERO = ByteString.fromInts(0);
+
+    /** etcd builds a page in its memory, but also counts all further keys for each page. So pages are neither large nor small. */
+    private static final long PAGE_BYTES = 8 * 1024 * 1024;
+
+    private static final long FIRST_PAGE_KEYS = 64;
+    private static final long MOST_PAGE_KEYS = 16 * 1024;
+    private static final int MOD_REVISION = 2;
+
+    private interface Reading<T> {
+        T read(ProtobufReader answer) throws IOException;
+    }
+
+    private record Page(ByteString last, long bytes, boolean more) {}
+
+    private final HttpEtcdClient client;
+    private final Endpoint member;
+    private final ClusterId cluster;
+    private Optional<String> token = Optional.empty();
+
+    public GrpcKeySpace(HttpEtcdClient client, Endpoint member, ClusterId cluster) {
+        this.client = client;
+        this.member = member;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public long revision() throws IOException {
+        return call("KV/Range", new ProtobufWriter().bytes(1, ZERO).number(9, 1), this::readHeader);
+    }
+
+    @Override
+    public void read(ByteString first, ByteString end, long revision, Watch.Listener listener) throws IOException {
+        ByteString from = first;
+        for (long limit = FIRST_PAGE_KEYS; ; ) {
+            ProtobufWriter request = new ProtobufWriter()
+                    .bytes(1, from)
+                    .bytes(2, end)
+                    .number(3, limit)
+                    .number(4, revision);
+            Page page;
+            try {
+                page = call("KV/Range", request, answer -> readPage(answer, listener));
+            } catch (EtcdException e) {
+                if (e.detail().contains("required revision has been compacted")) {
+                    throw new Compacted(revision);
+                }
+                throw e;
+            }
+            if (!page.more()) {
+                return;
+            }
+            from = page.last().concat(ZERO);
+            limit = Math.max(1, Math.min(Math.min(4 * limit, MOST_PAGE_KEYS), limit * PAGE_BYTES / page.bytes()));
+        }
+    }
+
+    private Page readPage(ProtobufReader answer, Watch.Listener listener) throws IOException {
+        readHeader(answer);
+        ByteString last = ZERO;
+        long bytes = 0;
+        boolean more = false;
+        while (answer.next()) {
+            if (answer.field() == 2) {
+                bytes += answer.number();
+                KeyChange found = KeyChange.read(answer.message());
+                last = found.key();
+                listener.changed(found);
+            }
+            more |= answer.field() == 3;
+        }
+        return new Page(last, bytes, more);
+    }
+
+    @Override
+    public void readChanges(long first, long last, Watch.Listener listener) throws IOException {
+        AtomicLong reached = new AtomicLong();
+        try (Watch watch = new HttpChangeSource(client, member).watch(cluster, first)) {
+            for (boolean complete = false; !complete || reached.get() < last; ) {
+                complete = watch.read(change -> {
+                    reached.set(change.revision());
+                    if (change.revision() <= last) {
+                        listener.changed(change);
+                    }
+                });
+            }
+        }
+    }
+
+    @Override
+    public Written write(List<Write> writes) throws IOException {
+        ProtobufWriter all = new ProtobufWriter();
+        writes.forEach(write -> all.message(2, new ProtobufWriter().message(4, guarded(write))));
+        try {
+            return call("KV/Txn", all, this::readWritten);
+        } catch (EtcdException e) {
+            if (Stream.of("too many operations", "request is too large", "larger than max")
+                    .anyMatch(e.detail()::contains)) {
+                throw new TooLarge(e.detail());
+            }
+            throw e;
+        }
+    }
+
+    /** A transaction of its own within the large one. */
+    private static ProtobufWriter guarded(Write write) {
+        ProtobufWriter unchanged = new ProtobufWriter()
+                .number(2, MOD_REVISION)
+                .bytes(3, write.key())
+                .number(6, write.revision());
+        ProtobufWriter key = new ProtobufWriter().bytes(1, write.key());
+        ProtobufWriter operation = write.value()
+                .map(value -> new ProtobufWriter().message(2, key.bytes(2, value)))
+                .orElseGet(() -> new ProtobufWriter().message(3, key));
+        return new ProtobufWriter().message(1, unchanged).message(2, operation);
+    }
+
+    private Written readWritten(ProtobufReader answer) throws IOException {
+        long revision = readHeader(answer);
+        List<Boolean> done = new ArrayList<>();
+        while (answer.next()) {
+            if (answer.field() == 3) {
+                ProtobufReader response = answer.message();
+                done.add(skipTo(response, 4) && skipTo(response.message(), 2));
+            }
+        }
+        return new Written(revision, done);
+    }
+
+    /** Returns the revision. */
+    private long readHeader(ProtobufReader answer) throws IOException {
+        if (skipTo(answer, 1)) {
+            ProtobufReader header = answer.message();
+            if (skipTo(header, 1) && new ClusterId(header.number()).equals(cluster) && skipTo(header, 3)) {
+                return header.number();
+            }
+        }
+        throw new EtcdException(
+                EtcdException.Kind.GARBLED, member + " does not belong to cluster " + cluster + " any more");
+    }
+
+    private static boolean skipTo(ProtobufReader message, int field) throws IOException {
+        while (message.next()) {
+            if (message.field() == field) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Logs in only when etcd requires it, because that is slow. etcd has done nothing then, so the repetition is safe. */
+    private <T> T call(String method, ProtobufWriter request, Reading<T> reading) throws IOException {
+        try {
+            return send(method, request, reading);
+        } catch (EtcdException e) {
+            if (e.kind() != EtcdException.Kind.DENIED) {
+                throw e;
+            }
+            token = EtcdException.await(client.read(member, V3Api::token));
+            return send(method, request, reading);
+        }
+    }
+
+    private <T> T send(String method, ProtobufWriter request, Reading<T> reading) throws IOException {
+        InputStream stream = EtcdException.await(client.read(
+                member,
+                api -> new GrpcCall(api.conversation().connections(), api.baseUrl(), method, LONGEST_SILENCE)
+                        .start(request, token, ClientTransport.TCP())));
+        try (DataInputStream answer = new DataInputStream(new BufferedInputStream(stream, 64 * 1024))) {
+            answer.readByte();
+            return reading.read(new ProtobufReader(answer, Integer.toUnsignedLong(answer.readInt())));
+        } catch (EOFException e) {
+            throw new EtcdException(
+                    EtcdException.Kind.BROKEN, member + " closed the connection before its answer was complete");
+        } catch (IOException e) {
+            if (e.getCause() instanceof EtcdException refusal) {
+                throw refusal;
+            }
+            throw e;
+        }
+    }
+}

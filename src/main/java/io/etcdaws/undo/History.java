@@ -1,0 +1,127 @@
+package io.etcdaws.undo;
+
+import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.etcd.KeySpace;
+import io.etcdaws.etcd.Watch;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.undo.Escapes;
+import io.etcdaws.rules.undo.HistoryEntry;
+import io.etcdaws.rules.undo.Key;
+import io.etcdaws.rules.undo.Selection;
+import io.etcdaws.rules.undo.Summary;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Lists the changes of the selected keys: those that are recorded, with their times, and then the later ones from etcd itself. */
+public final class History {
+    /** etcd reads all the revisions of a watch again and again, and its writes wait meanwhile. */
+    private static final long MOST_REVISIONS_FROM_ETCD = 10_000;
+
+    /** An empty etcd has this revision, which is no change. */
+    private static final long EMPTY_REVISION = 1;
+
+    /** Receives both in the order of the revisions. */
+    public interface Listener {
+        void changed(HistoryEntry entry);
+
+        /** Says which changes are not listed, or that times are missing. */
+        void note(String text);
+    }
+
+    private final Selection selection;
+    private final boolean showsValues;
+    private final Listener listener;
+    private final Summary summary;
+
+    public History(Selection selection, boolean showsValues, Listener listener) {
+        this.selection = selection;
+        this.showsValues = showsValues;
+        this.listener = listener;
+        this.summary = new Summary(listener::changed);
+    }
+
+    /** The time only applies to recorded changes. */
+    public void list(Optional<Backup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
+            throws IOException {
+        OptionalLong recorded = backup.isPresent()
+                ? listRecorded(new RecordedChanges(backup.get().changes(), scratch), since)
+                : OptionalLong.empty();
+        if (recorded.isEmpty()) {
+            note("there are no times, because "
+                    + backup.map(it -> "no changes are recorded in " + it.changes())
+                            .orElse(Backup.NO_LOCATION));
+        }
+        if (etcd.isPresent()) {
+            listFromEtcd(etcd.get(), recorded.orElse(EMPTY_REVISION));
+        } else {
+            note("no cluster serves, so only recorded changes are listed");
+        }
+        summary.flush();
+    }
+
+    /** Returns the last recorded revision. */
+    private OptionalLong listRecorded(RecordedChanges changes, Instant since) throws IOException {
+        RecordedChanges.Around around = changes.around(since.minusMillis(1));
+        Optional<Long> start =
+                around.before().map(ChangeFile::last).or(() -> around.after().map(it -> it.first() - 1));
+        if (start.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        note(
+                around.before().isPresent()
+                        ? "changes since " + since + "; --since goes further back"
+                        : "the recorded changes begin after revision " + start.get());
+        for (long after = start.get(); ; ) {
+            RecordedChanges.End end = changes.read(after, Long.MAX_VALUE, (change, at) -> {
+                if (!at.isBefore(since)) {
+                    add(change, Optional.of(at));
+                }
+            });
+            if (end.obstacle().isEmpty()) {
+                return OptionalLong.of(end.revision());
+            }
+            note("changes are missing here: " + end.obstacle().get());
+            after = changes.endOfObstacle(end.revision());
+        }
+    }
+
+    private void listFromEtcd(KeySpace etcd, long after) throws IOException {
+        long present = etcd.revision();
+        long listed = Math.max(after, present - MOST_REVISIONS_FROM_ETCD);
+        if (listed > after) {
+            note("changes up to revision " + listed + " are missing here: reading more from etcd would slow it down");
+        }
+        while (listed < present) {
+            try {
+                etcd.readChanges(listed + 1, present, change -> add(change, Optional.empty()));
+                listed = present;
+            } catch (Watch.Compacted e) {
+                note("changes are missing here: " + e.getMessage());
+                listed = e.revision();
+            }
+        }
+    }
+
+    private void add(KeyChange change, Optional<Instant> at) {
+        Key key = Key.of(change.key().toArrayUnsafe());
+        if (!selection.contains(key)) {
+            return;
+        }
+        if (change.isDeletion()) {
+            summary.add(HistoryEntry.ofDeletion(change.revision(), at, key));
+        } else {
+            Optional<String> text =
+                    showsValues ? Optional.of(Escapes.ofValue(change.value().toArrayUnsafe())) : Optional.empty();
+            HistoryEntry.Value value =
+                    new HistoryEntry.Value(change.version() == 1, change.value().size(), change.lease() != 0, text);
+            summary.add(HistoryEntry.ofWrite(change.revision(), at, key, value));
+        }
+    }
+
+    private void note(String text) {
+        summary.flush();
+        listener.note(text);
+    }
+}

@@ -1,0 +1,98 @@
+package io.etcdaws.undo;
+
+import io.etcdaws.changes.ChangeListener;
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.snapshot.ChangeFiles;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Reads recorded changes a portion at a time, so that a day of them does not fill the disk. */
+record RecordedChanges(ChangeFiles files, Scratch scratch) {
+    private static final long PORTION_REVISIONS = 20_000;
+
+    interface Listener {
+        void changed(KeyChange change, Instant at) throws IOException;
+    }
+
+    /**
+     * How far they were read.
+     *
+     * @param obstacle why later ones cannot be read, if there are any
+     */
+    record End(long revision, Optional<String> obstacle) {}
+
+    /**
+     * The files around a time.
+     *
+     * @param before the last one that ends at that time or earlier
+     * @param after the one that follows it
+     */
+    record Around(Optional<ChangeFile> before, Optional<ChangeFile> after) {}
+
+    /** Passes on the changes after a revision, up to the last one or to an obstacle. */
+    End read(long after, long last, Listener listener) throws IOException {
+        long reached = after;
+        while (reached < last) {
+            long wanted = reached + Math.min(PORTION_REVISIONS, last - reached);
+            FetchedChanges portion = fetch(reached, Moment.atRevision(wanted));
+            portion.read(reached, dated(listener));
+            reached = portion.revision();
+            if (reached < wanted) {
+                return new End(reached, portion.stop().map(FetchedChanges.Stop::why));
+            }
+        }
+        return new End(reached, Optional.empty());
+    }
+
+    /** They can be read until the next fetch. */
+    FetchedChanges fetch(long after, Moment until) throws IOException {
+        scratch.clear();
+        scratch.requireSpace(0);
+        return FetchedChanges.from(files, after, until, Long.MAX_VALUE, scratch.directory());
+    }
+
+    private static ChangeListener dated(Listener listener) {
+        return new ChangeListener() {
+            private Instant at = Instant.EPOCH;
+
+            @Override
+            public void revisionBegins(long revision, Instant seenAt) {
+                at = seenAt;
+            }
+
+            @Override
+            public void changed(KeyChange change) throws IOException {
+                listener.changed(change, at);
+            }
+        };
+    }
+
+    Around around(Instant time) throws IOException {
+        AtomicReference<Around> found = new AtomicReference<>(new Around(Optional.empty(), Optional.empty()));
+        files.visitAfter(0, file -> {
+            boolean isLater = file.at().isAfter(time);
+            found.updateAndGet(it -> isLater
+                    ? new Around(it.before(), Optional.of(file))
+                    : new Around(Optional.of(file), Optional.empty()));
+            return !isLater;
+        });
+        return Objects.requireNonNull(found.get());
+    }
+
+    /** The revision after which there may be readable changes again, if the next one cannot be read. */
+    long endOfObstacle(long revision) throws IOException {
+        AtomicLong end = new AtomicLong(revision + 1);
+        files.visitAfter(revision, file -> {
+            end.set(file.first() > revision + 1 ? file.first() - 1 : file.last());
+            return false;
+        });
+        return end.get();
+    }
+}

@@ -1,0 +1,171 @@
+package io.etcdaws.undo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.changes.ChangeWriter;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.SnapshotId;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.undo.HistoryEntry;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Revision N is made N minutes after the start. */
+class RecordedTimesTest {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final ClusterId CLUSTER = new ClusterId(0xc2);
+
+    private final FakeKeys etcd = new FakeKeys();
+    private final Path store;
+    private final Backup backup;
+    private final Scratch scratch;
+
+    RecordedTimesTest(@TempDir Path directory) throws IOException {
+        store = directory.resolve("store");
+        backup = new Backup(Snapshots.of(new DirectoryStore(store), "etcd"), CLUSTER);
+        scratch = new Scratch(directory);
+        IntStream.rangeClosed(2, 12).forEach(revision -> etcd.put("/a/" + revision, "secret"));
+        describeSnapshot(CLUSTER, 2);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        scratch.close();
+    }
+
+    private static Instant timeOf(long revision) {
+        return START.plus(Duration.ofMinutes(revision));
+    }
+
+    private void describeSnapshot(ClusterId cluster, long revision) throws IOException {
+        SnapshotId id = new SnapshotId(cluster, timeOf(revision));
+        Files.createDirectories(store.resolve("etcd/" + cluster));
+        Files.writeString(
+                store.resolve("etcd/" + id + ".json"),
+                new Snapshot(id, id.at(), revision, 0, "", "3.6.17", List.of()).toJson());
+    }
+
+    private void save(long first, long last) throws IOException {
+        backup.changes().write(new ChangeFile(first, last, timeOf(last), 0, false), to -> {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            try (ChangeWriter writer = new ChangeWriter(content, CLUSTER)) {
+                etcd.readChanges(first, last, change -> {
+                    writer.beginRevision(change.revision(), timeOf(change.revision()));
+                    writer.change(change);
+                });
+                writer.end(0);
+            }
+            content.writeTo(to);
+        });
+    }
+
+    private void saveGap(long first, long last) throws IOException {
+        backup.changes().writeGap(new ChangeFile(first, last, timeOf(last), 0, true), "the bucket was down");
+    }
+
+    private void saveDamaged(long first, long last) throws IOException {
+        backup.changes().write(new ChangeFile(first, last, timeOf(last), 0, false), to -> to.write(1));
+    }
+
+    private long revisionAt(Instant time) throws Exception {
+        return new Dating(Optional.of(backup), scratch, Duration.ZERO, line -> {}).revisionAt(time, etcd.revision());
+    }
+
+    private void assertUnknown(long revision, String... said) {
+        String message = String.valueOf(assertThrows(CommandFailed.class, () -> revisionAt(timeOf(revision)))
+                .getMessage());
+        Stream.of(said).forEach(words -> assertTrue(message.contains(words), message));
+    }
+
+    private String history(long since) throws IOException {
+        StringJoiner told = new StringJoiner(" ");
+        History.Listener listener = new History.Listener() {
+            @Override
+            public void changed(HistoryEntry entry) {
+                assertFalse(entry.toString().contains("secret"));
+                told.add(entry.revision() + (entry.at().equals(Optional.of(timeOf(entry.revision()))) ? "" : "?"));
+            }
+
+            @Override
+            public void note(String text) {
+                told.add("(" + text.replace("file://" + store, "").replaceAll("/\\S+", "FILE") + ")");
+            }
+        };
+        new History(FakeKeys.prefix("/a/"), false, listener)
+                .list(Optional.of(backup), Optional.of(etcd), timeOf(since), scratch);
+        return told.toString();
+    }
+
+    @Test
+    void findsTheRevisionOfEachTimeAlsoInFilesThatOverlap() throws Exception {
+        save(3, 5);
+        save(4, 8);
+        save(9, 12);
+
+        for (long revision = 2; revision <= 12; revision++) {
+            assertEquals(revision, revisionAt(timeOf(revision)));
+            assertEquals(revision, revisionAt(timeOf(revision + 1).minusMillis(1)));
+        }
+    }
+
+    @Test
+    void doesNotGuessInAGapInAMissingOrDamagedFileOrAfterTheLastOne() throws Exception {
+        save(3, 3);
+        saveGap(4, 5);
+        save(8, 8);
+        saveDamaged(9, 10);
+
+        assertUnknown(4, "revisions 4 to 5 were not recorded, because the bucket was down", "--revision 3");
+        assertUnknown(7, "the changes of that time are not in", "--revision 5");
+        assertUnknown(9, "is damaged", "--revision 8");
+        assertUnknown(11, "the latest changes are not recorded", "--revision 10");
+    }
+
+    @Test
+    void saysThatATimeIsBeforeARestore() throws Exception {
+        describeSnapshot(new ClusterId(0xc1), 1);
+        assertUnknown(
+                1,
+                "the oldest snapshot of cluster c2 has revision 2",
+                "cluster c1, and undo cannot go back behind a restore");
+
+        save(3, 12);
+        assertUnknown(1, "cluster c1, and undo cannot go back behind a restore");
+    }
+
+    @Test
+    void theHistoryNamesWhatIsMissingAndEndsWithWhatOnlyEtcdHas() throws IOException {
+        save(3, 4);
+        saveGap(5, 6);
+        save(7, 7);
+        saveDamaged(8, 8);
+        save(10, 10);
+
+        assertEquals(
+                "(the recorded changes begin after revision 2) 4"
+                        + " (changes are missing here: revisions 5 to 6 were not recorded, because the bucket was down) 7"
+                        + " (changes are missing here: FILE is damaged: it is empty or cut off)"
+                        + " (changes are missing here: the file with revisions 9 to 9 is missing in FILE) 10 11? 12?",
+                history(4));
+        assertEquals("(changes since 2026-01-01T00:11:00Z; --since goes further back) 11? 12?", history(11));
+    }
+}
