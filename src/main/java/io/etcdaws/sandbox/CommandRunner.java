@@ -24,6 +24,13 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             "etcdctl compact $(etcdctl endpoint status -w fields | awk '/\"Revision\"/ { print $3 }')"
                     + " && etcdctl defrag --cluster && etcdctl alarm disarm";
 
+    /** As an operator does it: the last line of the history names the revision. The arguments are the prefix and the program. */
+    private static final String UNDO = """
+            revision=$("$@" history --prefix="$0" | sed -n '$s/.* --revision \\([0-9]*\\) --dry-run$/\\1/p')
+            [ -n "$revision" ] || { echo "the history of $0 shows no deletion"; exit; }
+            echo "etcd-aws undo --prefix $0 --revision $revision --yes"
+            exec "$@" undo --prefix="$0" --revision "$revision" --yes""";
+
     /**
      * Carries out a command.
      *
@@ -49,7 +56,13 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             case ADD -> setCapacity(cloud.desired() + 1);
             case CAPACITY -> setCapacity(SandboxCommand.number(command.argument()));
             case REFRESH -> refresh();
-            case ETCDCTL -> runEtcdctl(command.argument(), state);
+            case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), this::showOutput));
+            case HISTORY ->
+                onLeader(
+                        command,
+                        state,
+                        it -> it.runProgram("history --prefix=" + command.argument(), this::showOutput));
+            case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), this::showOutput));
             case SAY -> reporter.explain(command.argument());
             case SHOW -> reporter.print("the state as text", Screen.state(state));
             case HELP -> reporter.print("the commands", SandboxCommand.help("Running: " + greeting + "."));
@@ -84,7 +97,20 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             case WIPE, LOG, BACKUP, RESTORE, FILL, COMPACT ->
                 require(node.etcd().isPresent(), cannot + ": its instance is not running");
             case CUT -> require(SocketOwners.areKnown(), "cannot isolate nodes on this system; that requires Linux");
-            case TERMINATE, LOSE, ADD, CAPACITY, REFRESH, ETCDCTL, STORY, WAIT, SAY, SHOW, HELP, QUIT -> {}
+            case TERMINATE,
+                    LOSE,
+                    ADD,
+                    CAPACITY,
+                    REFRESH,
+                    ETCDCTL,
+                    HISTORY,
+                    UNDO,
+                    STORY,
+                    WAIT,
+                    SAY,
+                    SHOW,
+                    HELP,
+                    QUIT -> {}
         }
     }
 
@@ -98,11 +124,11 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
         cloud.refresh();
     }
 
-    private void runEtcdctl(String arguments, SandboxState state) {
+    private void onLeader(SandboxCommand command, SandboxState state, Consumer<Machine> action) {
         List<NodeState> leader = state.find("leader");
         require(!leader.isEmpty(), "no etcd leads a cluster now");
-        reporter.echo("etcdctl " + arguments);
-        machines.with(leader.get(0).instance().id(), machine -> machine.runEtcdctl(arguments, this::showOutput));
+        reporter.echo(command.verb() + " " + command.argument());
+        machines.with(leader.get(0).instance().id(), action);
     }
 
     private void showOutput(String line) {

@@ -125,6 +125,14 @@ final class Machine {
         run(withArguments(command(), arguments), output);
     }
 
+    /** The script gets the argument as {@code $0}, and runs etcd-aws as {@code "$@"}. */
+    void runScript(String script, String argument, Consumer<String> output) {
+        run(
+                Stream.concat(Stream.of("sh", "-c", script, argument), command().stream())
+                        .toList(),
+                output);
+    }
+
     void runEtcdctl(String arguments, Consumer<String> output) {
         run(withArguments(List.of(tool("etcdctl")), arguments), output);
     }

@@ -19,6 +19,7 @@ record SandboxCommand(Verb verb, String argument) {
         NONE,
         NODE,
         N,
+        PREFIX,
         ARGUMENTS,
         TEXT,
         STORY,
@@ -43,6 +44,8 @@ record SandboxCommand(Verb verb, String argument) {
         CAPACITY(Argument.N, "set the group's desired capacity"),
         REFRESH(Argument.NONE, "replace all instances one by one"),
         ETCDCTL(Argument.ARGUMENTS, "run etcd's client, such as etcdctl put greeting hello"),
+        HISTORY(Argument.PREFIX, "list what changed in the keys with this prefix"),
+        UNDO(Argument.PREFIX, "put them back as they were before their largest deletion"),
         STORY(Argument.STORY, "a guided story: "),
         WAIT(Argument.WAIT, "in scripts: "),
         SAY(Argument.TEXT, "add a line to the timeline"),
@@ -61,7 +64,7 @@ record SandboxCommand(Verb verb, String argument) {
         private Stream<String> helpLines() {
             return switch (argument) {
                 case NONE -> Stream.of(helpLine("", ""));
-                case NODE, N, ARGUMENTS, TEXT -> Stream.of(helpLine(argument.name(), ""));
+                case NODE, N, PREFIX, ARGUMENTS, TEXT -> Stream.of(helpLine(argument.name(), ""));
                 case STORY -> Stream.of(Story.values()).map(story -> helpLine(story.toString(), story.title()));
                 case WAIT ->
                     Stream.of(
@@ -90,6 +93,7 @@ record SandboxCommand(Verb verb, String argument) {
                 require(oneWord, verb + " requires a number of instances");
                 number(argument);
             }
+            case PREFIX -> require(oneWord, verb + " requires the prefix of some keys, such as shop/");
             case STORY -> Story.named(argument);
             case WAIT -> ScriptWait.parse(argument);
             case ARGUMENTS, TEXT -> {}

@@ -35,7 +35,22 @@ enum Story {
             restore newest
             wait converged 5m
             etcdctl get greeting
-            say the data is back""");
+            say the data is back"""),
+    UNDO("Delete by mistake, and undo", """
+            say an application keeps its data below shop/
+            etcdctl put shop/apples 12
+            etcdctl put shop/pears 7
+            etcdctl put shop/plums 30
+            wait 6s
+            say somebody wants to delete one key, and deletes them all
+            etcdctl del --prefix shop/
+            wait 6s
+            say the history shows the moment before the mistake
+            history shop/
+            say undo puts these keys back while the cluster serves, and touches no other key
+            undo shop/
+            etcdctl get --prefix shop/
+            say the keys are back""");
 
     private final String title;
     private final String script;

@@ -36,6 +36,15 @@ class SandboxIT {
     }
 
     @Test
+    void theStoryOfAMistakeBringsTheKeysBack() throws IOException {
+        Path script = Files.writeString(directory.resolve("script"), "wait converged 5m\nstory undo\nwait 1s\n");
+        String told = start("--nodes", "1", "--script", script.toString())
+                .await(LIMIT)
+                .succeeded();
+        assertTrue(told.matches("(?s).*deleted shop/plums.*Put back 3 keys.*shop/plums\n[^\n]* 30\n.*"), told);
+    }
+
+    @Test
     void leavesNothingWhenItIsInterruptedOrKilled() throws IOException {
         for (String signal : List.of("INT", "KILL")) {
             Running sandbox = start("--nodes", "1");
