@@ -125,7 +125,7 @@ final class S3Bucket implements AutoCloseable {
                 } catch (CompletionException e) {
                     Optional<S3Refusal> refusal = S3Refusal.in(e);
                     if (refusal.isEmpty() || signings == MOST_SIGNINGS || !prepareToSignAgain(refusal.get())) {
-                        throw S3Refusal.explain(location, action, e);
+                        throw S3Refusal.explain(location, endpoint, action, e);
                     }
                     sentTo = region;
                     answer = request.apply(client(sentTo));

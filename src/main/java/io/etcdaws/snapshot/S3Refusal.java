@@ -87,12 +87,14 @@ record S3Refusal(int status, String code, String message, Optional<String> regio
     }
 
     /** Explains any failure of a call. The cause is an {@link AwsFailure}, which determines the exit code. */
-    static IOException explain(URI location, String action, Throwable failure) {
+    static IOException explain(URI location, Optional<URI> endpoint, String action, Throwable failure) {
         AwsFailure general = AwsFailure.from(action, failure);
         String text = in(failure)
                 .flatMap(refusal -> refusal.advice().map(advice -> action + " failed (" + refusal + "). " + advice))
                 .orElse(general.getMessage());
-        return new IOException(location + ": " + text, general);
+        String origin =
+                endpoint.isPresent() && in(failure).isEmpty() ? ". For this store, check snapshot.endpoint" : "";
+        return new IOException(location + ": " + text + origin, general);
     }
 
     /** Empty if {@link AwsFailure} says all that is known. */

@@ -247,6 +247,7 @@ class BadDayRestoreIT extends WholeProgramTest {
         Result refused = restore(survivor, "latest");
 
         assertEnds(7, "cannot list the snapshots", refused);
+        assertEnds(7, "check snapshot.endpoint", refused);
         followAdvice(survivor, refused).succeeded();
         assertHas("new", survivor);
     }
