@@ -4,6 +4,8 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.ComparisonKeeper;
+import io.etcdaws.etcd.DiskKeeper;
+import io.etcdaws.etcd.DiskSpace;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.LeadershipKeeper;
 import io.etcdaws.management.Status;
@@ -19,7 +21,10 @@ import io.etcdaws.rules.maintenance.Intervention;
 import io.etcdaws.rules.membership.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +37,7 @@ final class MemberHealth {
     private final MonotonicClock clock;
     private final Status status;
     private final AtomicReference<Findings> findings = new AtomicReference<>(Findings.NONE);
+    private volatile Optional<Condition> ofDisk = Optional.empty();
     private List<Condition> logged = List.of();
 
     MemberHealth(MonotonicClock clock, Status status) {
@@ -46,7 +52,8 @@ final class MemberHealth {
 
     /** Logs those that are new or resolved. */
     synchronized List<Condition> conditions() {
-        List<Condition> found = findings.get().condition().stream().toList();
+        List<Condition> found = Stream.concat(findings.get().condition().stream(), ofDisk.stream())
+                .toList();
         found.stream().filter(it -> !logged.contains(it)).forEach(it -> log.warn("{}", it));
         logged.stream().filter(it -> !found.contains(it)).forEach(it -> log.info("resolved: {}", it.message()));
         logged = found;
@@ -70,7 +77,14 @@ final class MemberHealth {
                                 round.multipliedBy(4).dividedBy(5),
                                 this::audit)),
                 "leadership-keeper");
+        DiskSpace space = new DiskSpace(
+                client, new DatabaseDirectory(settings.dataDirectory().path()));
+        var disk = context.spawn(
+                DiskKeeper.create(space, settings.etcd()::endpoint, found -> ofDisk = found),
+                "disk-keeper",
+                DispatcherSelector.blocking());
         return RoundListener.ofObservations(seen -> {
+            disk.tell(new DiskKeeper.Observed(seen));
             comparisons.tell(new ComparisonKeeper.Observed(seen));
             leadership.tell(new LeadershipKeeper.Observed(seen));
         });

@@ -178,7 +178,10 @@ final class PeriodicAssembly implements Assembly.Listeners {
     }
 
     private RoundListener startDatabaseKeeper(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
-        Defragmenter defragmenter = new Defragmenter(client, settings.etcd()::endpoint);
+        Defragmenter defragmenter = new Defragmenter(
+                client,
+                settings.etcd()::endpoint,
+                new DatabaseDirectory(settings.dataDirectory().path()));
         Duration interval = settings.reconcile().interval().multipliedBy(ROUNDS_BETWEEN_DATABASE_CHECKS);
         var keeper = context.spawn(DatabaseKeeper.create(defragmenter, interval, status::quota), "database-keeper");
         return RoundListener.ofObservations(seen -> keeper.tell(new DatabaseKeeper.Observed(seen)));

@@ -1,6 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.assembly.Assembly;
+import io.etcdaws.assembly.DatabaseDirectory;
 import io.etcdaws.assembly.SnapshotStores;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.AwsGroupActions;
@@ -113,7 +114,10 @@ public final class ClusterAccess implements AutoCloseable {
     }
 
     public Defragmenter defragmenter() throws CredentialsException {
-        return new Defragmenter(client(), this::endpoint);
+        return new Defragmenter(
+                client(),
+                this::endpoint,
+                new DatabaseDirectory(settings.dataDirectory().path()));
     }
 
     public Comparer comparer() throws CredentialsException {

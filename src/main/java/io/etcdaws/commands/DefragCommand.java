@@ -13,6 +13,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.maintenance.Defragmentation;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,7 +44,9 @@ final class DefragCommand implements Change<MaintenancePlan> {
         Observation seen = session.cluster().observe();
         OptionalLong quota =
                 EtcdException.await(session.cluster().defragmenter().quota(seen));
-        return new MaintenancePlan(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen);
+        return new MaintenancePlan(
+                session.cluster().defragmenter().ifRoom(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen),
+                seen);
     }
 
     @Override
@@ -53,8 +56,24 @@ final class DefragCommand implements Change<MaintenancePlan> {
 
     @Override
     public Report apply(MaintenancePlan plan, Session session)
-            throws CommandFailed, CredentialsException, InterruptedException {
+            throws CommandFailed, CredentialsException, InterruptedException, IOException {
         Defragmenter defragmenter = session.cluster().defragmenter();
+        defragmenter.deleteLeftovers(plan.seen());
+        try {
+            return takeSteps(plan, session, defragmenter);
+        } catch (EtcdException failure) {
+            try {
+                // Another program may have filled the disk after the check.
+                defragmenter.deleteLeftovers(plan.seen());
+            } catch (IOException | EtcdException e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+    }
+
+    private static Report takeSteps(MaintenancePlan plan, Session session, Defragmenter defragmenter)
+            throws CommandFailed, InterruptedException {
         Patience patience =
                 new Patience(session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT));
         Set<MemberId> done = new HashSet<>();

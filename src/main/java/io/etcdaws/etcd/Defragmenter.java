@@ -10,6 +10,7 @@ import io.etcdaws.rules.maintenance.MaintenanceStep;
 import io.etcdaws.rules.maintenance.MaintenanceStep.Action;
 import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
 import io.etcdaws.rules.maintenance.MaintenanceStep.Wait;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Takes the steps of a {@link io.etcdaws.rules.maintenance.Defragmentation}. */
-public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> endpoints) {
+public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> endpoints, OwnDisk disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -69,7 +70,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
      */
     public MaintenanceStep takeNext(
             Observation seen, Function<Observation, MaintenanceStep> plan, Consumer<MaintenanceStep> taking) {
-        MaintenanceStep planned = plan.apply(seen);
+        MaintenanceStep planned = ifRoom(plan.apply(seen), seen);
         if (!(planned instanceof Action)) {
             return planned;
         }
@@ -80,7 +81,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
                         "the members are locked by " + lock.otherHolder().get());
             }
             Observation now = probeAgain(seen);
-            MaintenanceStep step = plan.apply(now);
+            MaintenanceStep step = ifRoom(plan.apply(now), now);
             if (!(step instanceof Action action)) {
                 return step;
             }
@@ -97,6 +98,19 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             }
             return step;
         }
+    }
+
+    /** The step, or a wait if the member's disk has no room for it. Blocks. */
+    public MaintenanceStep ifRoom(MaintenanceStep step, Observation seen) {
+        return step instanceof MaintenanceStep.Defragment || step instanceof TransferLeadership
+                ? new DiskSpace(client, disk).room(seen, voter(seen)).allow(step, seen)
+                : step;
+    }
+
+    /** Deletes what failed defragmentations have left on this node. Blocks. */
+    public void deleteLeftovers(Observation seen) throws IOException {
+        new DiskSpace(client, disk)
+                .deleteLeftovers(seen, endpoints.apply(seen.self().address()));
     }
 
     /** Asks only the members that served, because waiting for a silent address takes the whole timeout. */

@@ -165,6 +165,19 @@ public final class HttpEtcdClient implements EtcdClient {
         return call(of, api -> v3(api, of).status());
     }
 
+    /** The keys that begin with a prefix, as this member has them. */
+    CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+        return call(via, api -> v3(api, via).keys(prefix));
+    }
+
+    CompletionStage<Void> put(Endpoint via, String key, String value) {
+        return call(via, api -> v3(api, via).put(key, value));
+    }
+
+    CompletionStage<Void> delete(Endpoint via, String key) {
+        return call(via, api -> v3(api, via).delete(key));
+    }
+
     /** The members that etcd's alarms CORRUPT name. */
     CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
         return call(via, api -> v3(api, via).corruptMembers());

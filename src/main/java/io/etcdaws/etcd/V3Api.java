@@ -155,6 +155,25 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         return endAlarms(alarm -> alarm.unsigned("memberID") != own.value());
     }
 
+    CompletionStage<List<String>> keys(String prefix) {
+        EtcdJson range = new EtcdJson()
+                .put("key", base64(prefix))
+                .put("range_end", base64(prefix + Character.MAX_VALUE))
+                .put("serializable", true);
+        return call("/kv/range", range)
+                .thenApply(reply -> reply.readJson(answer -> answer.objects("kvs")
+                        .map(found -> new String(Base64.getDecoder().decode(found.text("key")), UTF_8))
+                        .toList()));
+    }
+
+    CompletionStage<Void> put(String key, String value) {
+        return run("/kv/put", new EtcdJson().put("key", base64(key)).put("value", base64(value)));
+    }
+
+    CompletionStage<Void> delete(String key) {
+        return run("/kv/deleterange", new EtcdJson().put("key", base64(key)));
+    }
+
     CompletionStage<Set<MemberId>> corruptMembers() {
         return call("/maintenance/alarm", new EtcdJson().put("action", "GET"))
                 .thenApply(reply -> reply.readJson(answer -> answer.objects("alarms")

@@ -24,6 +24,8 @@ public record Condition(Kind kind, String message, String fix) {
         NO_SPACE,
         /** etcd refuses writes, because the data of a member differs. */
         CORRUPT,
+        /** This node's disk has no room for a defragmentation. */
+        DISK_NEARLY_FULL,
         /** The members have different data. */
         DATA_DIFFERS,
         /** Fewer than two availability zones. */

@@ -6,9 +6,11 @@ import static io.etcdaws.etcd.Transcripts.MEMBERS;
 import static io.etcdaws.etcd.Transcripts.error35;
 import static io.etcdaws.etcd.Transcripts.locking;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.ScriptedServer.Answer;
+import io.etcdaws.assembly.DatabaseDirectory;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;
@@ -16,8 +18,11 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.maintenance.Defragmentation;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +38,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
     @BeforeEach
     void start() {
         locking(clientPort, "3.6.7").on(LIST, ALONE).on("POST /v3/maintenance/defragment", json(200, "{}"));
+        clientPort.on("POST /v3/kv/range", json(200, "{}"));
     }
 
     /** Describes the step that was taken, or why none was. */
@@ -44,7 +50,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
                 DataDirectory.UNIDENTIFIED,
                 Map.of(ADDRESS, probe()));
         List<MaintenanceStep> taken = new ArrayList<>();
-        MaintenanceStep step = new Defragmenter(client, address -> endpoint)
+        MaintenanceStep step = new Defragmenter(client, address -> endpoint, new DatabaseDirectory(Path.of("missing")))
                 .takeNext(seen, now -> Defragmentation.next(now, (member, database) -> true), taken::add);
         assertEquals(taken.size(), asked("POST /v3/maintenance/defragment {}").size(), step.toString());
         return step.toString();
@@ -77,6 +83,15 @@ class DefragmenterTest extends HttpEtcdClientFixture {
 
         assertEquals("wait, because n2 is not healthy and up to date", next());
         assertReleased();
+    }
+
+    @Test
+    void waitsWhileTheMembersNodeReportsAFullDisk() {
+        byte[] key = "etcd-aws/disk-nearly-full/6900051e73e7c254".getBytes(StandardCharsets.UTF_8);
+        clientPort.on(
+                "POST /v3/kv/range",
+                json(200, "{\"kvs\":[{\"key\":\"" + Base64.getEncoder().encodeToString(key) + "\"}]}"));
+        assertTrue(next().startsWith("wait, because the node of n1 reports that its disk has no room"));
     }
 
     @Test

@@ -118,6 +118,7 @@ public final class Checkup {
             case NO_QUORUM, ETCD_HANGS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
+            case DISK_NEARLY_FULL -> "disk";
             case DATA_DIFFERS -> DataComparison.NAME;
             case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
             case RECORDING_BEHIND, RECORDING_GAP -> "changes";

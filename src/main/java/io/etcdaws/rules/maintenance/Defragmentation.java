@@ -47,7 +47,12 @@ public final class Defragmentation {
     private Defragmentation(ClusterView view, int wanted) {
         this.view = view;
         this.wanted = wanted;
-        this.inUse = view.members().stream()
+        this.inUse = inUse(view);
+    }
+
+    /** See {@link #databaseOf}. */
+    static long inUse(ClusterView view) {
+        return view.members().stream()
                 .map(view::databaseOf)
                 .mapToLong(Database::inUse)
                 .min()

@@ -1,0 +1,14 @@
+package io.etcdaws.etcd;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The directory of the database on this node. Blocks. */
+public interface OwnDisk {
+    /** Empty if the directory cannot be read. */
+    OptionalLong freeBytes();
+
+    /** The files that a defragmentation is writing, or that a failed one has left. */
+    List<Path> unfinishedCopies();
+}
