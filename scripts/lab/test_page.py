@@ -84,6 +84,10 @@ class PageTest(unittest.TestCase):
             self.assertTrue(self.sandbox.reads(role, name), f"{role} {name}")
         self.assertEqual([], [button for button in self.sandbox.browser.find("button") if not button["name"]["value"]])
 
+    def test_drawsWhatCanBeRestored(self) -> None:
+        self.sandbox.wait(lambda: re.search(r"Any moment from \S+ to .*, revisions \d+ to \d+", self.sandbox.text()))
+        self.assertGreater(self.sandbox.browser.run('document.querySelector("#bar [data-mood=GOOD]").offsetWidth'), 100)
+
     def test_theNodesOwnPageSaysTheSame(self) -> None:
         address = re.findall(r"127\.\d+\.0\.\d+", self.sandbox.text())[0]
         self.sandbox.browser.open(f"http://{address}:2378/")

@@ -88,6 +88,9 @@ function drawZones(cards) {
   });
 }
 
+/** To the second, as the commands do, so that --at accepts the begin of a span. */
+const roundUp = (time) => 1000 * Math.ceil(Date.parse(time) / 1000);
+
 /** The spans that can be restored, and the gaps between and after them. */
 function stretches(recording, now) {
   const all = [];
@@ -96,8 +99,8 @@ function stretches(recording, now) {
     all.push({ id: all.length, name, mood, to, length: Math.max(1, to - from), text: times + more });
   };
   for (const span of recording.spans ?? []) {
-    if (all.length > 0) add("Gap", "BAD", all.at(-1).to, Date.parse(span.from));
-    add("Any moment", "GOOD", Date.parse(span.from), Date.parse(span.to), `, revisions ${span.firstRevision} to ${span.lastRevision}`);
+    if (all.length > 0) add("Gap", "BAD", all.at(-1).to, roundUp(span.from));
+    add("Any moment", "GOOD", roundUp(span.from), roundUp(span.to), `, revisions ${span.firstRevision} to ${span.lastRevision}`);
   }
   if (all.length > 0 && (recording.endsInGap || recording.late)) add(recording.endsInGap ? "Gap" : "Not saved", "BAD", all.at(-1).to, now);
   return all;
