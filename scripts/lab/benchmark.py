@@ -627,14 +627,16 @@ def surroundings() -> dict[str, str]:
 
 def main() -> None:
     # These import this module.
+    from benchmark_changes import changes
     from benchmark_release import release
     from benchmark_restore import restore
 
-    ROWS.update(release=release, restore=restore)
+    ROWS.update(release=release, restore=restore, changes=changes)
     parser = argparse.ArgumentParser()
     parser.add_argument("--repetitions", type=int, default=10)
     parser.add_argument("--rounds", type=int, default=2000)
     parser.add_argument("--megabytes", type=int, default=1000)
+    parser.add_argument("--revisions", type=int, default=100_000)
     parser.add_argument("--only", default=",".join(ROWS))
     parser.add_argument("--json", default=str(ROOT / "target/benchmark.json"))
     parser.add_argument("--network", type=int, default=160)
