@@ -79,6 +79,22 @@ class PruningTest {
     }
 
     @Test
+    void anIdleClusterKeepsTheSnapshotsOfItsWindowToo() throws IOException {
+        record(NEW, 1, 6);
+        for (int n = 12; n <= 240; n += 6) {
+            store.snapshot(NEW, hour(n), hour(n), 6);
+            prune(Duration.ofHours(72), hour(n));
+        }
+
+        assertEquals(range(6, 6), revisions(NEW));
+        assertTrue(snapshots
+                .list()
+                .containsAll(LongStream.rangeClosed(28, 40)
+                        .mapToObj(n -> new SnapshotId(NEW, hour(6 * n)))
+                        .toList()));
+    }
+
+    @Test
     void keepsNoMoreSnapshotsWithoutRecordedChanges() throws IOException {
         record(NEW, 1, 122);
         store.files.keySet().removeIf(name -> name.startsWith("@changes"));
