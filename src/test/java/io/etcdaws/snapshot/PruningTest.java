@@ -83,7 +83,7 @@ class PruningTest {
         record(NEW, 1, 6);
         for (int n = 12; n <= 240; n += 6) {
             store.snapshot(NEW, hour(n), hour(n), 6);
-            prune(Duration.ofHours(72), hour(n));
+            prune(Duration.ofDays(3), hour(n));
         }
 
         assertEquals(range(6, 6), revisions(NEW));
