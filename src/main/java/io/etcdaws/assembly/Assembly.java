@@ -14,6 +14,7 @@ import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.PeerProber;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.peersfile.ChangeCommandRunner;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
@@ -52,6 +53,10 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
         default Optional<LastSnapshots.Saver> snapshots(
                 ActorContext<?> context, Settings settings, HttpEtcdClient client) {
             return Optional.empty();
+        }
+
+        default Agreement agreement() {
+            return Agreement.UNKNOWN;
         }
 
         default CallListener awsCalls() {
@@ -108,6 +113,7 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
                     etcdClient.use(current);
                     listeners.credentialsRead(current);
                 }),
+                listeners::agreement,
                 etcd::endpoint,
                 context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                 clock,

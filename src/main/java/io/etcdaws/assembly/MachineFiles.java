@@ -6,7 +6,9 @@ import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.StartLock;
@@ -20,6 +22,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,7 @@ final class MachineFiles implements LocalFiles {
     /** Newer EC2 instances have their id here. */
     private static final Path HARDWARE = Path.of("/sys/devices/virtual/dmi/id/board_asset_tag");
 
+    private final Settings settings;
     private final boolean onEc2;
     private final PeersFile peersFile;
     private final PeersFileSettings peersFileSettings;
@@ -38,9 +42,11 @@ final class MachineFiles implements LocalFiles {
     private final CredentialFiles credentials;
     private final Consumer<Credentials> renewed;
     private volatile Optional<String> warned = Optional.empty();
+    private @Nullable Examiner examiner;
 
     /** The consumer receives the credentials whenever they are read. */
     MachineFiles(Settings settings, PeersFile peersFile, Consumer<Credentials> renewed) {
+        this.settings = settings;
         // With another metadata service, as in the sandbox, the hardware does not count.
         this.onEc2 = settings.aws().metadataEndpoint().getHost().equals("169.254.169.254");
         this.peersFile = peersFile;
@@ -92,6 +98,24 @@ final class MachineFiles implements LocalFiles {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public Examination examine() {
+        return examiner().examine();
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) throws IOException {
+        examiner().recordRebuild(member);
+    }
+
+    /** A usual start does not load it. */
+    private synchronized Examiner examiner() {
+        if (examiner == null) {
+            examiner = new Examiner(settings);
+        }
+        return examiner;
     }
 
     @Override

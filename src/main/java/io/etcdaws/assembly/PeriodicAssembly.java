@@ -17,6 +17,7 @@ import io.etcdaws.management.Metrics;
 import io.etcdaws.management.OwnEtcd;
 import io.etcdaws.management.Readiness;
 import io.etcdaws.management.Status;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -164,6 +165,11 @@ final class PeriodicAssembly implements Assembly.Listeners {
         } catch (IOException e) {
             throw new CompletionException(e);
         }
+    }
+
+    @Override
+    public Agreement agreement() {
+        return health.agreement();
     }
 
     @Override

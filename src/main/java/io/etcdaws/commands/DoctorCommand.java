@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.assembly.Examiner;
 import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
@@ -60,7 +61,7 @@ final class DoctorCommand implements Query {
     private static List<Check> checks(Session session) {
         Settings settings = session.settings();
         try {
-            Observation seen = session.cluster().observe();
+            Observation seen = session.cluster().observe().with(new Examiner(settings).examine());
             Checkup.Facts facts = new DoctorFacts(settings, session.cluster()).of(seen);
             List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts));
             compareData(seen, session.cluster()).ifPresent(checks::add);

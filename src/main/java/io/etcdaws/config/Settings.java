@@ -25,6 +25,7 @@ import org.slf4j.event.Level;
 /**
  * All settings, checked. {@code application.conf} explains them.
  *
+ * @param etcdLog the file with the output of etcd; empty if that is in the journal
  * @param watchInterval the pause between two reads of the notices in the instance metadata
  * @param libraries the settings of Pekko
  * @param warnings allowed but questionable settings
@@ -34,6 +35,7 @@ public record Settings(
         PeersFileSettings peersFile,
         Optional<ChangeCommand> changeCommand,
         DataDirectoryPart dataDirectory,
+        Optional<Path> etcdLog,
         EtcdSettings etcd,
         AwsSettings aws,
         Duration watchInterval,

@@ -206,6 +206,10 @@ public final class EtcdData {
         }
     }
 
+    public DataCheck newCheck() {
+        return new DataCheck(member, log);
+    }
+
     /** Whether an etcd runs with this data. */
     public boolean isInUse() throws IOException {
         return WriteAheadLog.in(log).isOpen();

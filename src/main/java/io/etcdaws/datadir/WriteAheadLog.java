@@ -85,11 +85,11 @@ record WriteAheadLog(List<Path> files) {
         }
     }
 
-    private static long length(long frame) {
+    static long length(long frame) {
         return frame & 0xFF_FFFF_FFFF_FFFFL;
     }
 
-    private static long padding(long frame) {
+    static long padding(long frame) {
         return frame < 0 ? frame >>> 56 & 7 : 0;
     }
 
@@ -132,7 +132,7 @@ record WriteAheadLog(List<Path> files) {
         return new Identity(new MemberId(member), new ClusterId(cluster));
     }
 
-    private static long varint(ByteBuffer bytes) {
+    static long varint(ByteBuffer bytes) {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             byte next = bytes.get();

@@ -30,6 +30,8 @@ public final class EtcdException extends RuntimeException {
         /** etcd refuses the change for now. */
         NOT_NOW(true),
         NO_SPACE(true),
+        /** etcd refuses all keys and leases, because it has found that the data of a member differs. */
+        CORRUPT(true),
         /** The v2 API refused without a reason, probably without doing anything. */
         REFUSED_WITHOUT_REASON(false),
         /** Only a voter can answer this. */

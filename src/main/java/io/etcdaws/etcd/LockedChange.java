@@ -137,9 +137,16 @@ final class LockedChange extends ChangeAttempt {
                 attempt -> attempt.taken().isPresent()
                         ? underLock(route, attempt.taken().get())
                         : done(new Locked(attempt.holder())),
-                why -> why.kind() == Kind.NO_SPACE && change.neverCostsQuorum(basis)
-                        ? readList(route)
-                        : done(lockRefused(why)));
+                why -> needsNoLock(why.kind()) ? readList(route) : done(lockRefused(why)));
+    }
+
+    /**
+     * During the alarm CORRUPT, nodes only remove their own member with bad data, and only while all other voters answer. Any number of
+     * such removals leaves the majority with good data.
+     */
+    private boolean needsNoLock(Kind refusal) {
+        return (refusal == Kind.NO_SPACE && change.neverCostsQuorum(basis))
+                || (refusal == Kind.CORRUPT && change instanceof Remove && basis.ignoresAlarm());
     }
 
     private CompletionStage<ChangeOutcome> underLock(Route route, Lock lock) {
@@ -281,7 +288,7 @@ final class LockedChange extends ChangeAttempt {
                                 "etcd confuses it with a member that was removed in the same second: " + why.detail())
                         : readBack(route, why);
             case DENIED, UNSUPPORTED, INVALID -> done(new Refused(why.detail(), true));
-            case NOT_NOW, NO_SPACE, NOT_CAPABLE, LEARNER, CONNECTION_REFUSED, NO_CONNECTION, TLS ->
+            case NOT_NOW, NO_SPACE, CORRUPT, NOT_CAPABLE, LEARNER, CONNECTION_REFUSED, NO_CONNECTION, TLS ->
                 refuseForNow(why.detail());
             case TIMED_OUT, BROKEN, GARBLED, GATEWAY, UNDECIDED, REFUSED_WITHOUT_REASON -> readBackLater(route, why);
         };

@@ -41,6 +41,7 @@ final class Refusals {
             new Known(Kind.NOT_NOW, "", List.of("too many learner members", "in sync with leader")),
             new Known(Kind.NOT_NOW, "", List.of("etcdserver: not leader", "bad leader transferee")),
             new Known(Kind.NO_SPACE, NO_SPACE, List.of("database space exceeded")),
+            new Known(Kind.CORRUPT, "", List.of("corrupt cluster")),
             new Known(Kind.NOT_A_LEARNER, "", List.of("can only promote a learner member")),
             new Known(Kind.LEARNER, "", List.of("rpc not supported for learner")),
             new Known(Kind.DENIED, NO_LOGIN, NO_USER),

@@ -130,6 +130,12 @@ public record ClusterView(
         return members.stream().map(this::databaseOf).anyMatch(Database::noSpace);
     }
 
+    /** Whether members count as healthy although they report the alarm CORRUPT, see {@link PeerState.Serving#apartFromAlarm}. */
+    public boolean ignoresAlarm() {
+        return members.stream()
+                .anyMatch(member -> healthy(member) && databaseOf(member).corrupt());
+    }
+
     /** Whether the remaining voters include a healthy quorum if the member is removed. */
     public boolean keepsQuorumWithout(Member member) {
         List<Member> left = votersExcept(member);

@@ -12,6 +12,10 @@ public record Condition(Kind kind, String message, String fix) {
         NO_QUORUM,
         /** etcd on this node runs but does not answer. */
         ETCD_HANGS,
+        /** etcd on this node exits with an error, and its data is not known to be bad. */
+        ETCD_EXITS,
+        /** The data on this node is damaged, or differs from that of the majority. */
+        BAD_DATA,
         /** A member that belongs to no instance. */
         FOREIGN_MEMBER,
         /** A member that serves on an instance outside the group. */

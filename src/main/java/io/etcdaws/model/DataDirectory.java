@@ -11,7 +11,11 @@ import java.util.Optional;
  * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
  */
 public record DataDirectory(
-        Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn, Optional<String> unreadableNote) {
+        Content content,
+        Optional<Identity> identity,
+        Optional<InstanceId> writtenOn,
+        Optional<String> unreadableNote,
+        Examination examination) {
     public enum Content {
         /** A member's data. */
         HOLDS_DATA,
@@ -35,7 +39,7 @@ public record DataDirectory(
             new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
 
     public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
-        this(content, identity, writtenOn, Optional.empty());
+        this(content, identity, writtenOn, Optional.empty(), Examination.NONE);
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
@@ -43,11 +47,20 @@ public record DataDirectory(
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
-        return new DataDirectory(content, identity, Optional.of(instance));
+        return new DataDirectory(content, identity, Optional.of(instance), Optional.empty(), examination);
     }
 
     public DataDirectory withUnreadableNote(String problem) {
-        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem));
+        return new DataDirectory(content, identity, Optional.empty(), Optional.of(problem), examination);
+    }
+
+    public DataDirectory with(Examination found) {
+        return new DataDirectory(content, identity, writtenOn, unreadableNote, found);
+    }
+
+    /** The proof that this data is bad. A proof about other data, which was here before, does not count. */
+    public Optional<Examination.Flaw> flaw() {
+        return examination.flaw().filter(flaw -> identity.equals(Optional.of(flaw.of())));
     }
 
     public boolean holdsData() {

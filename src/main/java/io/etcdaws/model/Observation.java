@@ -85,6 +85,22 @@ public record Observation(
                 continuity);
     }
 
+    /** This observation after a closer look at this node's data. */
+    public Observation with(Examination found) {
+        return new Observation(
+                now,
+                self,
+                group,
+                groupUnchangedSince,
+                groupScannedAt,
+                groupScans,
+                dataDirectory.with(found),
+                peersFile,
+                peers,
+                sightings,
+                continuity);
+    }
+
     public Optional<ClusterTag> tag() {
         return group.clusterTag();
     }

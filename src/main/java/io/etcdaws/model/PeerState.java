@@ -116,6 +116,23 @@ public sealed interface PeerState {
                     api);
         }
 
+        /** With the alarm CORRUPT, no member is healthy. One that has a leader can still change the members. */
+        public Serving apartFromAlarm() {
+            return new Serving(
+                    cluster,
+                    self,
+                    members,
+                    leader,
+                    healthy || (database.corrupt() && leader.isPresent()),
+                    learner,
+                    version,
+                    clusterVersion,
+                    term,
+                    index,
+                    database,
+                    api);
+        }
+
         /** Whether it is the leader and still has quorum. */
         public boolean leads() {
             return healthy && leader.filter(self::equals).isPresent();

@@ -6,6 +6,7 @@ import java.util.Optional;
 /**
  * The settings that influence decisions. {@code application.conf} explains them.
  *
+ * @param rebuilds whether a member with bad data is rebuilt
  * @param givenUp the cluster that {@code --force-new-cluster} gives up
  * @param overrulesTag whether {@code --force-new-cluster} names no cluster. The group's tag then does not keep this node from forming one
  * @param uniqueToken whether etcd has no token of its own, so that the peers file may always set one
@@ -17,6 +18,7 @@ public record Policy(
         Duration stableMargin,
         Duration removeAfter,
         Duration confirmAfter,
+        boolean rebuilds,
         String peerScheme,
         int peerPort,
         Optional<String> givenUp,

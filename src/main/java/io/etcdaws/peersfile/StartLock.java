@@ -28,8 +28,12 @@ public final class StartLock {
 
     /** If the peers file is a symbolic link, the lock is beside its target. */
     public StartLock(Path peersFile) {
+        this.path = beside(peersFile, ".lock");
+    }
+
+    static Path beside(Path peersFile, String ending) {
         Path target = targetOf(peersFile.toAbsolutePath());
-        this.path = target.resolveSibling(target.getFileName() + ".lock");
+        return target.resolveSibling(target.getFileName() + ending);
     }
 
     private static Path targetOf(Path peersFile) {

@@ -25,6 +25,8 @@ sealed interface ActionEnded extends Reconciler.Command {
     /** It is known whether the peers file can be written after this change. */
     record PeersFileChecked(ChangeMembership change, PeersFileWriter.Result result) implements ActionEnded {}
 
+    record RebuildRecorded(Completion<ChangeMembership> removal) implements ActionEnded {}
+
     record MembershipChangeEnded(ChangeMembership change, ChangeOutcome outcome) implements ActionEnded {}
 
     record LeadershipTransferEnded(ChangeOutcome outcome) implements ActionEnded {}

@@ -26,6 +26,7 @@ import io.etcdaws.reconcile.ActionEnded.LeadershipTransferEnded;
 import io.etcdaws.reconcile.ActionEnded.MembershipChangeEnded;
 import io.etcdaws.reconcile.ActionEnded.PeersFileChecked;
 import io.etcdaws.reconcile.ActionEnded.PeersFileWritten;
+import io.etcdaws.reconcile.ActionEnded.RebuildRecorded;
 import io.etcdaws.reconcile.ActionEnded.StartAllowed;
 import io.etcdaws.reconcile.Reconciler.Command;
 import io.etcdaws.reconcile.Reconciler.Services;
@@ -96,6 +97,7 @@ final class Enactor implements Visitor<Behavior<Command>> {
                 .onMessage(DataSetAside.class, this::onDataSetAside)
                 .onMessage(EtcdStopped.class, this::onEtcdStopped)
                 .onMessage(PeersFileChecked.class, this::onPeersFileChecked)
+                .onMessage(RebuildRecorded.class, this::onRebuildRecorded)
                 .onMessage(MembershipChangeEnded.class, this::onMembershipChangeEnded)
                 .onMessage(LeadershipTransferEnded.class, this::onLeadershipTransferEnded)
                 .onMessage(GroupTagged.class, this::onGroupTagged)
@@ -301,9 +303,28 @@ final class Enactor implements Visitor<Behavior<Command>> {
 
     private Behavior<Command> onPeersFileChecked(PeersFileChecked checked) {
         return switch (checked.result().status()) {
-            case WRITTEN, UNCHANGED -> apply(checked.change());
+            case WRITTEN, UNCHANGED ->
+                checked.change().reason().rule() == Rule.REBUILD_MEMBER
+                        ? recordRebuild(checked.change())
+                        : apply(checked.change());
             case FAILED -> fail(ExitCode.PEERS_FILE, checked.result().message());
         };
+    }
+
+    /** Comes before the removal, so that no crash can hide a rebuild from the limit. */
+    private Behavior<Command> recordRebuild(ChangeMembership removal) {
+        CompletionStage<ChangeMembership> recorded = run.onDisk(() -> {
+            services.files().recordRebuild(removal.change().changedMember().orElseThrow());
+            return removal;
+        });
+        return rounds.awaitAction(recorded, RebuildRecorded::new);
+    }
+
+    private Behavior<Command> onRebuildRecorded(RebuildRecorded recorded) {
+        return recorded.removal()
+                .fold(
+                        this::apply,
+                        why -> fail(ExitCode.PEERS_FILE, "cannot record the rebuild beside the peers file: " + why));
     }
 
     private Behavior<Command> apply(ChangeMembership change) {
@@ -341,7 +362,8 @@ final class Enactor implements Visitor<Behavior<Command>> {
     }
 
     private Behavior<Command> onLeadershipTransferEnded(LeadershipTransferEnded ended) {
-        run.situation().transferred |= ended.outcome() instanceof ChangeOutcome.Changed;
+        boolean noticed = rounds.decision().orElseThrow().reason().rule().isLeaving();
+        run.situation().transferred |= noticed && ended.outcome() instanceof ChangeOutcome.Changed;
         return onOutcome(ended.outcome());
     }
 

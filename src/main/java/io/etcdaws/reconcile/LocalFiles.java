@@ -2,8 +2,10 @@ package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.peersfile.StoredPeersFile;
@@ -11,7 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The files on this machine. All calls block briefly. */
+/** The files on this machine. All calls block, and all but {@link #examine} only briefly. */
 public interface LocalFiles {
     /**
      * The state of the local files.
@@ -29,6 +31,10 @@ public interface LocalFiles {
             Optional<InstanceId> machine,
             boolean etcdEndedEarly,
             Optional<Condition> expiring) {
+        Contents with(Examination found) {
+            return new Contents(dataDirectory.with(found), peersFile, fitsSettings, machine, etcdEndedEarly, expiring);
+        }
+
         /** Whether the peers file belongs to this node. A copied disk has another node's file. */
         PeersFileState peersFileOf(Node node) {
             if (!names(node.id())) {
@@ -73,6 +79,12 @@ public interface LocalFiles {
      * @throws Unusable if one of these files cannot be used
      */
     Contents read() throws Unusable;
+
+    /** Checks all data if no etcd uses it, and looks for the reason why etcd has exited. */
+    Examination examine();
+
+    /** Counts a rebuild of this member for the limit. */
+    void recordRebuild(MemberId member) throws IOException;
 
     /** Takes the lock on the start of etcd; false if another etcd-aws process has it. */
     boolean tryLock();

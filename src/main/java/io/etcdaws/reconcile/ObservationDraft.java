@@ -203,7 +203,7 @@ final class ObservationDraft {
                 memory.groupSince(),
                 memory.groupScannedAt(),
                 memory.groupScans(),
-                files.dataDirectory(),
+                files.dataDirectory().with(situation.examination()),
                 files.peersFileOf(self),
                 peers,
                 memory.sightings(),

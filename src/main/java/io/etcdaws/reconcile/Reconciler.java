@@ -10,6 +10,7 @@ import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Group;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -119,6 +121,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
      * @param changer makes the actor that changes the membership for this node
      * @param changeCommand runs the operator's command after the file has changed, if there is one
      * @param snapshots saves a last snapshot, if snapshots have a location
+     * @param agreement the latest verdict of the comparisons; only periodic mode asks for it
      * @param endpoints where the etcd at an address of the group is asked
      * @param blocking where files are read
      * @param jitter makes a pause a little longer or shorter
@@ -133,6 +136,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand,
             Optional<LastSnapshots.Saver> snapshots,
             LocalFiles files,
+            Supplier<Agreement> agreement,
             Function<Address, Endpoint> endpoints,
             Executor blocking,
             MonotonicClock clock,
@@ -327,13 +331,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         rounds.begin();
         // Also loads the current certificates for the probes.
-        return run.await(run.onDisk(this::lockAndRead), LockTried::new);
-    }
-
-    /** Locks the start of etcd against other etcd-aws processes on this machine. A plan changes nothing and needs no lock. */
-    private Optional<LocalFiles.Contents> lockAndRead() throws LocalFiles.Unusable {
-        LocalFiles files = services.files();
-        return run.isPlan() || files.tryLock() ? Optional.of(files.read()) : Optional.empty();
+        return run.await(run.onDisk(RoundStart.after(rounds.observation(), run)::lockAndRead), LockTried::new);
     }
 
     private Behavior<Command> onLockTried(Optional<LocalFiles.Contents> files) {

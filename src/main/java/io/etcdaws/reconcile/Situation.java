@@ -1,6 +1,7 @@
 package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Continuity.TagRefusal;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Hooks;
 import io.etcdaws.model.InstanceId;
@@ -28,6 +29,10 @@ final class Situation {
     Hooks hooks = Hooks.UNKNOWN;
     LastSnapshot lastSnapshot = LastSnapshot.IMPOSSIBLE;
     boolean transferred;
+
+    Examination examination() {
+        return files.map(read -> read.dataDirectory().examination()).orElse(Examination.NONE);
+    }
 
     boolean isTerminating() {
         return notice.filter(Notice::isCertain).isPresent();

@@ -43,6 +43,7 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             case HANG -> onMachines(command, state, Machine::hang);
             case RESUME -> onMachines(command, state, Machine::resume);
             case WIPE -> onMachines(command, state, Machine::wipe);
+            case DAMAGE -> onMachines(command, state, Machine::damage);
             case CUT -> onNodes(command, state, network::isolate);
             case HEAL -> onNodes(command, state, network::heal);
             case TERMINATE -> onNodes(command, state, cloud::retire);
@@ -91,7 +92,7 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
         String cannot = "cannot " + verb + " " + node.name();
         String cannotEtcd = "cannot " + verb + " etcd of " + node.name();
         switch (verb) {
-            case KILL, HANG -> require(!node.etcdIs(EtcdState.DOWN), cannotEtcd + ": it is not running");
+            case KILL, HANG, DAMAGE -> require(!node.etcdIs(EtcdState.DOWN), cannotEtcd + ": it is not running");
             case RESUME -> require(node.etcdIs(EtcdState.HANGS), cannotEtcd + ": it is not frozen");
             case HEAL -> require(node.isolated(), cannot + ": it is not isolated");
             case WIPE, LOG, BACKUP, RESTORE, FILL, COMPACT ->

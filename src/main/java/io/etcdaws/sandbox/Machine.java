@@ -4,6 +4,7 @@ import io.etcdaws.sandbox.aws.CloudInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +49,7 @@ final class Machine {
             SandboxNetwork network,
             SocketOwners owners) {}
 
+    private static final int DAMAGED_BYTES = 64 * 1024;
     private static final Duration RESTART_PAUSE = Duration.ofSeconds(3);
 
     private final Host host;
@@ -187,6 +189,16 @@ final class Machine {
         services.boot();
     }
 
+    /** Kills etcd, and overwrites the beginning of its database, so that it fails at every start. */
+    void damage() {
+        killEtcd();
+        try {
+            Files.write(data().resolve("member/snap/db"), new byte[DAMAGED_BYTES], StandardOpenOption.WRITE);
+        } catch (IOException e) {
+            throw new SandboxException("cannot damage the database of " + id() + ": " + e);
+        }
+    }
+
     void powerOff() {
         operatorCommand.ifPresent(ProcessTree::kill);
         services.powerOff();
@@ -237,6 +249,9 @@ final class Machine {
         environment.put("ETCD_AWS_METADATA_WATCH_INTERVAL", "1s");
         environment.put("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "20s");
         environment.put("ETCD_AWS_ETCD_DATA_DIR", data().toString());
+        environment.put(
+                "ETCD_AWS_ETCD_LOG_FILE",
+                directory.resolve(NodeServices.ETCD_LOG).toString());
         environment.put("ETCD_DATA_DIR", data().toString());
         environment.put("ETCD_LISTEN_CLIENT_URLS", etcdUrl());
         environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl());

@@ -14,7 +14,7 @@ public record NodeServices(Supplier<Setup> setup, Service periodic, Service etcd
     /** The log of periodic mode and of the decisions before etcd starts. */
     public static final String PROGRAM_LOG = "etcd-aws.log";
 
-    static final String ETCD_LOG = "etcd.log";
+    public static final String ETCD_LOG = "etcd.log";
 
     /**
      * What a node runs.

@@ -31,6 +31,7 @@ record SandboxCommand(Verb verb, String argument) {
         HANG(Argument.NODE, "freeze etcd, so that it does not answer"),
         RESUME(Argument.NODE, "continue a frozen etcd"),
         WIPE(Argument.NODE, "delete etcd's data and restart it"),
+        DAMAGE(Argument.NODE, "overwrite a part of etcd's database with zeros"),
         CUT(Argument.NODE, "isolate the node from the other nodes"),
         HEAL(Argument.NODE, "connect an isolated node again"),
         TERMINATE(Argument.NODE, "terminate the instance through the group; its member leaves first"),

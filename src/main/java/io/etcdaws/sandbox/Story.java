@@ -24,6 +24,12 @@ enum Story {
             wait 2s
             wait converged 5m
             say each node has started with its own data, and the cluster is back without help"""),
+    DAMAGE("Damage a disk", """
+            say the disk of a follower returns zeros: its etcd fails at every start, but the instance looks healthy to EC2
+            damage follower
+            wait 2s
+            wait converged 5m
+            say the node has proven the damage, set its data aside and joined again, and clients kept writing"""),
     RESTORE("Lose everything and restore", """
             say a snapshot is saved, and then all instances are lost with their disks
             etcdctl put greeting hello

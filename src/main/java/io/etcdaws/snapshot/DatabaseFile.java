@@ -1,5 +1,6 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.files.Bbolt;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,11 +36,11 @@ public final class DatabaseFile implements Closeable {
 
     private final Path file;
     private final FileChannel channel;
-    private final Bbolt.Root root;
+    private final Bbolt.Meta meta;
 
     public DatabaseFile(Path file) throws IOException {
         this.file = file;
-        this.root = Bbolt.root(file).orElseThrow(() -> damaged(file));
+        this.meta = Bbolt.newerMeta(file).orElseThrow(() -> damaged(file));
         this.channel = FileChannel.open(file);
     }
 
@@ -73,7 +74,7 @@ public final class DatabaseFile implements Closeable {
     private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
         try {
-            walk(page(root.page()), false, 0, (name, value) -> {
+            walk(page(meta.root()), false, 0, (name, value) -> {
                 if (name.equals(wanted)) {
                     long top = value.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
                     ByteBuffer inline = value.slice(BUCKET_HEADER_BYTES, value.limit() - BUCKET_HEADER_BYTES);
@@ -112,16 +113,16 @@ public final class DatabaseFile implements Closeable {
 
     /** A page with those that it overflows into. A large one is mapped, because the heap may be too small for it. */
     private ByteBuffer page(long id) throws IOException {
-        long start = id * root.pageBytes();
-        ByteBuffer page = ByteBuffer.allocate(root.pageBytes()).order(ByteOrder.LITTLE_ENDIAN);
-        if (start <= 0 || channel.read(page, start) < root.pageBytes() || page.getLong(0) != id) {
+        long start = id * meta.pageBytes();
+        ByteBuffer page = ByteBuffer.allocate(meta.pageBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        if (start <= 0 || channel.read(page, start) < meta.pageBytes() || page.getLong(0) != id) {
             throw damaged(file);
         }
-        long bytes = (Integer.toUnsignedLong(page.getInt(12)) + 1) * root.pageBytes();
+        long bytes = (Integer.toUnsignedLong(page.getInt(12)) + 1) * meta.pageBytes();
         if (start + bytes > channel.size() || bytes > Integer.MAX_VALUE) {
             throw damaged(file);
         }
-        if (bytes == root.pageBytes()) {
+        if (bytes == meta.pageBytes()) {
             return page;
         }
         if (bytes > LARGEST_COPIED_BYTES) {

@@ -2,6 +2,7 @@ package io.etcdaws.snapshot;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.etcdaws.files.Bbolt;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;

@@ -1,5 +1,6 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.files.Bbolt;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import { list, set, setText } from "./page.js";
 const SECONDS = 180;
 const GROUP = [["Add an instance", "add"], ["Remove an instance", "shrink"], ["Replace all instances", "refresh"]];
 const FIRST = [["Terminate", "terminate"], ["Lose", "lose"], ["Isolate", "cut"]];
-const BREAK = [["Kill etcd", "kill"], ["Freeze etcd", "hang"], ["Wipe the disk", "wipe"], ["Fill the disk", "fill"]];
+const BREAK = [["Kill etcd", "kill"], ["Freeze etcd", "hang"], ["Wipe the disk", "wipe"], ["Damage the data", "damage"], ["Fill the disk", "fill"]];
 const REPAIR = [["Make space", "compact"], ["Back up", "backup"], ["Restore here", "restore"], ["Show the log", "log"]];
 
 const $ = (id) => document.getElementById(id);

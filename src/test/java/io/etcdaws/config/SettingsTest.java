@@ -48,6 +48,8 @@ final class SettingsTest {
             etcd.data-dir                 | /mnt/etcd             | dataDirectory.path             | /var/lib/etcd -> /mnt/etcd
                                           |                       | dataDirectory.origin           | DEFAULT -> SETTING
                                           |                       | peersFile.dataDirectory        | none -> /mnt/etcd
+            etcd.log-file                 | /var/log/etcd.log     | etcdLog                        | none -> /var/log/etcd.log
+            membership.rebuild            | false                 | policy.rebuilds                | true -> false
             etcd.wal-dir                  | /mnt/wal              | dataDirectory.log              | none -> /mnt/wal
             etcd.client-scheme            | https                 | etcd.clientScheme              | http -> https
                                           |                       | peersFile.clientScheme         | http -> https

@@ -22,6 +22,7 @@ import io.etcdaws.etcd.ChangeOutcome.Uncertain;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Database;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
@@ -207,6 +208,17 @@ class LockedChangeTest {
         assertInstanceOf(Changed.class, apply(ADD_4));
         etcd.put(learner(4));
         assertInstanceOf(Changed.class, apply(new Promote(learner(4))));
+    }
+
+    @Test
+    void duringTheAlarmCorruptOnlyARemovalThatKnowsOfItNeedsNoLock() {
+        etcd.lockFailure = failure(Kind.CORRUPT);
+        PeerState.Serving third = (PeerState.Serving) etcd.view().stateOf(voter(3));
+        ClusterView alarmed = seeing(third.at(third.index(), new Database(1, 1, false, true)));
+
+        assertRefused(apply(REMOVE_3));
+        assertRefused(run(change(ADD_4, alarmed, etcd.voters())));
+        assertInstanceOf(Changed.class, run(change(REMOVE_3, alarmed, etcd.voters())));
     }
 
     @Test

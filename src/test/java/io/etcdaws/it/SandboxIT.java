@@ -45,6 +45,16 @@ class SandboxIT {
     }
 
     @Test
+    void healsADamagedMemberInItsStory() throws IOException {
+        Path script = Files.writeString(directory.resolve("script"), "wait converged 5m\nstory damage\n");
+
+        Result result = start("--script", script.toString()).await(LIMIT);
+
+        assertEquals(0, result.exitCode(), result::toString);
+        assertTrue(result.stdout().contains("set-aside-old-data"), result::toString);
+    }
+
+    @Test
     void leavesNothingWhenItIsInterruptedOrKilled() throws IOException {
         for (String signal : List.of("INT", "KILL")) {
             Running sandbox = start("--nodes", "1");

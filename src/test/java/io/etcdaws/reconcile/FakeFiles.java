@@ -3,7 +3,9 @@ package io.etcdaws.reconcile;
 import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.StoredPeersFile;
 import java.io.IOException;
@@ -20,6 +22,7 @@ final class FakeFiles implements LocalFiles {
     boolean etcdEndedEarly;
     Optional<Condition> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
+    int examinations;
     boolean unforeseen;
     boolean lockedByAnother;
     final List<String> done = new ArrayList<>();
@@ -40,6 +43,17 @@ final class FakeFiles implements LocalFiles {
         boolean fits =
                 peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
         return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring);
+    }
+
+    @Override
+    public Examination examine() {
+        examinations++;
+        return Examination.NONE;
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) {
+        done.add("rebuild of " + member + " recorded");
     }
 
     @Override

@@ -38,6 +38,7 @@ final class OwnDataTest extends ReconcilerFixture {
     void startsWithoutAskingAnyMember() {
         startWithTag("c1");
         assertDone();
+        assertEquals(0, files.examinations, "a usual start must not read the database");
     }
 
     @Test
@@ -125,6 +126,7 @@ final class OwnDataTest extends ReconcilerFixture {
         identified();
         scanFails(Kind.UNREACHABLE);
         assertDone();
+        assertEquals(1, files.examinations);
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.MembershipChanger.Apply;
 import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.InitialCluster.State;
@@ -148,6 +149,7 @@ abstract class ReconcilerFixture {
                 withChangeCommand ? Optional.of(changeCommand.ref()) : Optional.empty(),
                 snapshots,
                 files,
+                () -> Agreement.UNKNOWN,
                 address -> endpoints.apply(address),
                 disk,
                 clock,

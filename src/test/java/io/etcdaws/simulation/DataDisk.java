@@ -28,6 +28,12 @@ final class DataDisk {
      */
     boolean rolledBack;
 
+    /** Whether the files are damaged, so that etcd exits at every start. */
+    boolean damaged;
+
+    /** Which wrong values the database has; 0 if none. A member that copies the database gets the same. */
+    int wrongValues;
+
     /** The latest term in which this member has voted or followed. */
     int term;
 
@@ -52,6 +58,8 @@ final class DataDisk {
         DataDisk copy = new DataDisk(cluster, self, told, null);
         copy.writtenOn = writtenOn;
         copy.rolledBack = rolledBack;
+        copy.damaged = damaged;
+        copy.wrongValues = wrongValues;
         copy.term = term;
         copy.last = last;
         copy.committed = committed;

@@ -137,7 +137,7 @@ record DataInvariants(Simulation world) {
 
         @Override
         void committed(SimulatedEtcd leader, Entry entry) {
-            if (world.isOfGroup(leader)) {
+            if (world.isOfGroup(leader) && !world.api.hasAlarm()) {
                 commits.add(world.time.now());
             }
         }

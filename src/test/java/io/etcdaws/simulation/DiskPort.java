@@ -1,7 +1,11 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Examination.Flaw;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.reconcile.LocalFiles;
 import java.io.IOException;
@@ -68,6 +72,26 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         }
         DataDirectory data = DataDirectory.of(disk.self, disk.cluster);
         return disk.writtenOn == null ? data : data.writtenOn(disk.writtenOn);
+    }
+
+    @Override
+    public Examination examine() {
+        SimulatedInstance machine = program.machine;
+        Optional<DataDisk> disk = Optional.ofNullable(machine.data).filter(data -> world.plan.dataSeen());
+        Optional<Flaw> damage = disk.filter(data -> data.damaged && machine.etcd == null)
+                .map(data -> Flaw.damage(new Identity(data.self, data.cluster), "a page is missing"));
+        long rebuilds = machine.rebuilt.stream()
+                .filter(member -> !machine.hasDataOf(member))
+                .count();
+        return new Examination(damage, Optional.empty(), (int) rebuilds, machine.fileUnwritable ? 0 : Long.MAX_VALUE);
+    }
+
+    @Override
+    public void recordRebuild(MemberId member) throws IOException {
+        if (!program.countCall() || program.machine.fileUnwritable) {
+            throw new IOException("the disk is full");
+        }
+        program.machine.rebuilt.add(member);
     }
 
     @Override

@@ -32,6 +32,7 @@ final class EtcdApi {
     private final EtcdModel etcd;
     private int locks;
     private boolean full;
+    private boolean alarm;
     private long fullAt = VirtualTime.NEVER;
 
     EtcdApi(EtcdModel etcd) {
@@ -60,13 +61,13 @@ final class EtcdApi {
                 disk.self,
                 disk.members(),
                 Optional.ofNullable(process.leader),
-                etcd.healthy(process),
+                etcd.healthy(process) && !alarm,
                 !process.voter(),
                 etcd.version.text,
                 etcd.version.text,
                 disk.term,
                 Objects.requireNonNull(disk.committed).index(),
-                new Database(1, 1, full, false),
+                new Database(1, 1, full, alarm),
                 Api.V3);
     }
 
@@ -135,12 +136,25 @@ final class EtcdApi {
         fullAt = etcd.time.now();
     }
 
+    /** Raises or ends the alarm CORRUPT. No member is healthy meanwhile, and there is no lock. */
+    void alarm(boolean raised) {
+        fullAt = alarm ? etcd.time.now() : fullAt;
+        alarm = raised;
+    }
+
+    boolean hasAlarm() {
+        return alarm;
+    }
+
     /** Whether a lock may have been refused since that moment. */
     boolean fullSince(long moment) {
-        return full || fullAt >= moment;
+        return full || alarm || fullAt >= moment;
     }
 
     CompletableFuture<LockAttempt> lock(SimulatedEtcd process, String holder, long until) {
+        if (alarm) {
+            return refuse(Kind.CORRUPT, "corrupt cluster");
+        }
         if (full) {
             return refuse(Kind.NO_SPACE, "mvcc: database space exceeded");
         }

@@ -292,6 +292,9 @@ final class EtcdModel {
             follower.follow(leader.self(), leader.disk.term);
         }
         follower.missingSince = -1;
+        if (follower.disk.last == null) {
+            follower.disk.wrongValues = leader.disk.wrongValues;
+        }
         follower.disk.last = last;
         leader.matched.put(follower.self(), last.index());
         if (!committed.equals(follower.disk.committed)) {

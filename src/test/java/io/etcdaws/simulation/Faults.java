@@ -144,6 +144,8 @@ final class Faults {
                 }));
             case TAG_REFUSED -> disturbCalls(millis, calls -> calls.tagRefused = true);
             case BUCKET_FAILS -> disturbCalls(millis, calls -> calls.bucketFails = true);
+            case DAMAGE, DIVERGE, SPOIL_DURING_REPLACEMENT, CORRUPT_ALARM ->
+                world.badData.apply(step, machine, machines.get((step.who() + 1) % machines.size()));
         }
     }
 
@@ -352,6 +354,7 @@ final class Faults {
         world.calls.clear();
         world.network.heal();
         world.api.full(false);
+        world.api.alarm(false);
         List.copyOf(stopped).forEach(this::start);
         world.outsiders.forEach(this::startOutside);
         world.machines().forEach(this::wipeStray);

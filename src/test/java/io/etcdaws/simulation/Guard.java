@@ -42,6 +42,10 @@ public enum Guard {
     QUORUM_AFTER_PROMOTION("model.ClusterView", "keepsQuorumWithHealthyLearner", Permits.TRUE),
     QUORUM_DURING_URL_CHANGE("model.ClusterView", "keepsQuorumWhileAway", Permits.TRUE),
     ONE_NODE_ACTS("rules.membership.Turn", "isOwn", Permits.TRUE),
+    BAD_DATA_IS_REBUILT("rules.membership.Rebuilding", "removeOwnMember", Permits.EMPTY),
+    REBUILD_NEEDS_SAFE_REST("rules.membership.Rebuilding", "checkOtherVoters", Permits.EMPTY),
+    REBUILDS_ARE_LIMITED("rules.membership.Rebuilding", "checkLimit", Permits.EMPTY),
+    REBUILD_NEEDS_PROOF("model.Agreement", "isProvenToDiffer", Permits.TRUE),
     PROBE_BEFORE_CHANGE("rules.membership.QuorumCheck", "objection", Permits.EMPTY),
     NO_CHANGE_AFTER_PAUSE("etcd.LockedChange", "tooOld", Permits.EMPTY),
     ETCD_CHECKS_LEARNER("simulation.ReconfigCheck", "hasCaughtUp", Permits.TRUE);

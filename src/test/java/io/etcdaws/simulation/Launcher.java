@@ -36,6 +36,9 @@ final class Launcher {
         if (file.isEmpty()) {
             return Optional.of("the peers file cannot be read");
         }
+        if (machine.hasData(data -> data.damaged)) {
+            return Optional.of("panic: its database is damaged");
+        }
         Judgement judged = judge(machine, file.get());
         judged.fresh().ifPresent(fresh -> {
             // The program noted this instance in the directory before etcd started.

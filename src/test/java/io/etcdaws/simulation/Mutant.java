@@ -148,6 +148,11 @@ public final class Mutant {
                 then(Kind.PAUSE_IN_CHANGE, 1, 0, 1, 8, 40)
                         .then(Kind.INTERRUPT, 1, 1, 2)
                         .then(Kind.FREEZE_ETCD, 2, 500, 12_000, 40);
+            case BAD_DATA_IS_REBUILT -> then(Kind.DAMAGE, 1, 0, 5_000);
+            case REBUILD_NEEDS_SAFE_REST -> then(Kind.DAMAGE, 1, 0, 5_000, 3).nodes(5);
+            case REBUILDS_ARE_LIMITED ->
+                then(Kind.DAMAGE, 1, 0, 1).then(Kind.DAMAGE, 1, 60_000, 60_001).then(Kind.DAMAGE, 1, 120_000, 120_001);
+            case REBUILD_NEEDS_PROOF -> then(Kind.DIVERGE, 1, 0, 5_000);
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };

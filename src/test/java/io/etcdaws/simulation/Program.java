@@ -78,6 +78,7 @@ final class Program {
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
     private final ActorRef<?> actor;
     private final Map<String, Boolean> fittingFiles = new HashMap<>();
+    final Comparisons comparisons;
     private boolean alive = true;
     private int callsUntilCrash = -1;
     private int callsUntilPause = -1;
@@ -104,6 +105,7 @@ final class Program {
         this.world = world;
         this.machine = machine;
         this.mode = mode;
+        this.comparisons = new Comparisons(world, machine);
         this.startedAt = world.time.now();
         this.random = new SplittableRandom(world.random.nextLong());
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
@@ -136,6 +138,7 @@ final class Program {
                 Optional.<LastSnapshots.Saver>of(seen -> aws.saveSnapshot())
                         .filter(saver -> isPeriodic() && world.plan.has(Option.SNAPSHOTS)),
                 disk,
+                comparisons::agreement,
                 Samples::endpoint,
                 Runnable::run,
                 clock,
@@ -331,6 +334,7 @@ final class Program {
                 observed.accept(round.observation());
             } else if (alive && mode != Mode.PLAN) {
                 last = round;
+                round.observation().filter(seen -> isPeriodic()).ifPresent(comparisons::compare);
                 world.round(Program.this, round);
                 settledBefore = round.settled();
             }

@@ -73,7 +73,8 @@ final class Recovery {
 
     /** Whether a machine has a member's data intact. A copy does not count, because it never starts. */
     private static boolean isIntact(SimulatedInstance machine, Member member) {
-        return machine.hasData(data -> data.self.equals(member.id()) && !data.rolledBack) && !machine.holdsCopy();
+        return machine.hasData(data -> data.self.equals(member.id()) && !data.rolledBack && !data.damaged)
+                && !machine.holdsCopy();
     }
 
     /**
@@ -94,6 +95,7 @@ final class Recovery {
     /** Whether the faults have left a state that only an operator can repair. */
     boolean needsOperator() {
         return diskLostUnseen()
+                || world.badData.needsOperator()
                 || listsOldAddress()
                 || learnerServesOutside()
                 || listsMemberAsUnstarted()

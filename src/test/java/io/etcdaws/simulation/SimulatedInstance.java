@@ -12,8 +12,10 @@ import io.etcdaws.rules.membership.Announcements.Rebalance;
 import io.etcdaws.rules.membership.Announcements.SpotAction;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class SimulatedInstance {
     final List<Address> oldAddresses = new ArrayList<>();
     final String zone;
     final List<Program> programs = new ArrayList<>();
+
+    /** The members that the program has recorded as rebuilt. */
+    final Set<MemberId> rebuilt = new HashSet<>();
 
     InstanceState state = InstanceState.PENDING;
 

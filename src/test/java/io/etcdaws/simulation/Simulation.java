@@ -58,6 +58,7 @@ final class Simulation implements EtcdModel.Watcher {
     final Launcher launcher;
     final Coverage coverage;
     final Recovery recovery = new Recovery(this);
+    final BadData badData = new BadData(this);
     final List<InFlight> inFlight = new ArrayList<>();
 
     /** What each snapshot in the bucket holds. */
@@ -81,6 +82,7 @@ final class Simulation implements EtcdModel.Watcher {
                     new FormingInvariants(this).all(),
                     new ChangeInvariants(this).all(),
                     new DataInvariants(this).all(),
+                    new RebuildInvariants(this).all(),
                     new LifecycleInvariants(this).all(),
                     new ProgressInvariants(this).all())
             .flatMap(List::stream)
@@ -534,6 +536,9 @@ final class Simulation implements EtcdModel.Watcher {
             SimulatedEtcd process = machine.etcd;
             if (process == null || !leader.get().disk.lists(process.self())) {
                 return machine + " has no member";
+            }
+            if (process.disk.wrongValues != leader.get().disk.wrongValues) {
+                return machine + " has other data than the leader";
             }
             if (!plan.has(Option.DNS_NAMES) && members.stream().noneMatch(member -> member.isAt(machine.address))) {
                 return "the member list does not know the address of " + machine;

@@ -125,7 +125,15 @@ record Step(long at, Kind kind, int who, int amount) {
         /** AWS refuses to tag the group for that many seconds. */
         TAG_REFUSED,
         /** No snapshot can be saved for that many seconds. */
-        BUCKET_FAILS
+        BUCKET_FAILS,
+        /** etcd's files are damaged, so that it exits at every start. If 3 divides the amount, the next machine's are, too. */
+        DAMAGE,
+        /** A value changes in the database. If 3 divides the amount, another one changes on the next machine. */
+        DIVERGE,
+        /** The group takes the next instance out of service. That many seconds later, the data is damaged or, if that is odd, diverges. */
+        SPOIL_DURING_REPLACEMENT,
+        /** A value changes in the database, and etcd raises its alarm CORRUPT for four times that many seconds. */
+        CORRUPT_ALARM
     }
 
     @Override

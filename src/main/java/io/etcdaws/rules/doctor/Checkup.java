@@ -115,7 +115,8 @@ public final class Checkup {
         return switch (kind) {
             case FEW_ZONES, ZONE_HOLDS_QUORUM, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
             case TAG_DIFFERS, TAG_REFUSED -> "tag";
-            case NO_QUORUM, ETCD_HANGS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
+            case BAD_DATA -> "data";
+            case NO_QUORUM, ETCD_HANGS, ETCD_EXITS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
             case VERSION_SKEW -> "versions";
             case NO_SPACE, CORRUPT -> "database";
             case DISK_NEARLY_FULL -> "disk";

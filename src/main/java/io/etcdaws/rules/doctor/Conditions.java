@@ -7,6 +7,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Condition.Kind;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.FoundClusters;
@@ -23,6 +24,7 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.Sighting;
 import io.etcdaws.rules.membership.Forming;
+import io.etcdaws.rules.membership.Rebuilding;
 import io.etcdaws.rules.membership.Removal;
 import io.etcdaws.rules.membership.UnknownFormat;
 import java.time.Duration;
@@ -57,6 +59,7 @@ public final class Conditions {
         conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
             conditions.checkAsMember();
+            Rebuilding.condition(observation, policy).ifPresent(conditions.conditions::add);
         }
         return conditions.conditions.stream()
                 .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
@@ -79,6 +82,7 @@ public final class Conditions {
         checkTagRefused();
         checkTagReadable();
         checkEtcdHangs();
+        checkEtcdExits();
         if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
             reportCorruption();
@@ -104,6 +108,18 @@ public final class Conditions {
                     "etcd on this node is running but does not answer",
                     "if it does not recover within a minute, restart it: systemctl restart etcd");
         }
+    }
+
+    private void checkEtcdExits() {
+        DataDirectory data = observation.dataDirectory();
+        data.examination()
+                .etcdError()
+                .filter(error -> data.flaw().isEmpty() && !(observation.ownEtcd() instanceof Serving))
+                .ifPresent(error -> add(
+                        Kind.ETCD_EXITS,
+                        "etcd on this node exits with the error \"" + error
+                                + "\". No damage was found, so its data is not touched",
+                        "correct the cause; see journalctl -u etcd"));
     }
 
     private void reportCorruption() {

@@ -74,6 +74,7 @@ public final class Decider {
             case ENTER_WARM_POOL -> WarmPool.completeLaunch(observation, policy);
             case LEAVE_IF_AT_RISK ->
                 found.withQuorum().flatMap(view -> Leaving.decideIfAtRisk(view, observation, policy));
+            case REBUILD_MEMBER -> Rebuilding.decide(observation, policy);
             case START_WITH_OWN_DATA ->
                 observation.dataDirectory().holdsData() ? startWithoutOwnQuorum() : startWithUnseenData();
             case JOIN_CLUSTER ->
@@ -145,7 +146,8 @@ public final class Decider {
     private Decision continueAsMember(Member own, ClusterView view) {
         String why = observation.ownEtcdHangs()
                 ? "this node is a member of the cluster, but its etcd does not answer"
-                : "this node is a member of the cluster, so etcd continues with its data";
+                : Rebuilding.describeStart(observation)
+                        .orElse("this node is a member of the cluster, so etcd continues with its data");
         return new WritePeersFile(
                 InitialClusters.toFormAgain(view, observation, policy),
                 Rule.CONTINUE_AS_MEMBER.because(why, "listed as " + own.details()));

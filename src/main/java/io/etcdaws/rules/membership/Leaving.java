@@ -234,7 +234,7 @@ public final class Leaving {
      * The next leader by id. If several nodes are at risk, the leadership reaches one that is not, instead of moving
      * back and forth.
      */
-    private static Optional<Member> chooseNextLeader(Member own, ClusterView view, Predicate<Member> eligible) {
+    static Optional<Member> chooseNextLeader(Member own, ClusterView view, Predicate<Member> eligible) {
         List<Member> others = view.voters().stream()
                 .filter(voter -> view.leads(own) && !voter.equals(own))
                 .filter(view::isReachable)

@@ -233,7 +233,8 @@ public final class OwnData {
     }
 
     static Decision decide(String why, Observation observation, Policy policy) {
-        Reason reason = Rule.START_WITH_OWN_DATA.because("etcd can start with the data on this node; " + why);
+        Reason reason = Rule.START_WITH_OWN_DATA.because(
+                Rebuilding.describeStart(observation).orElse("etcd can start with the data on this node") + "; " + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
         // second cluster.
         return observation.peersFile() == PeersFileState.CURRENT

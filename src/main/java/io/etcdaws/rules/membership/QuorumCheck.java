@@ -37,6 +37,7 @@ public record QuorumCheck(MembershipChange change, ClusterView basis) {
      */
     public Optional<String> objection(List<PeerState> states) {
         Set<MemberId> healthy = basis.servingAmong(states)
+                .map(serving -> basis.ignoresAlarm() ? serving.apartFromAlarm() : serving)
                 .filter(Serving::healthy)
                 .map(Serving::self)
                 .collect(Collectors.toSet());

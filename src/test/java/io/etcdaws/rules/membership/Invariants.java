@@ -130,7 +130,10 @@ final class Invariants {
             made(Promote.class).ifPresent(promote -> checkPromotion(promote.member(), cluster));
             made(Update.class).ifPresent(update -> checkUpdate(update, cluster));
         }
-        if (due(MembershipChange.class).isPresent() && !leaves()) {
+        require(
+                "only bad data is rebuilt",
+                !rebuilds() || seen.dataDirectory().examination().flaw().isPresent());
+        if (due(MembershipChange.class).isPresent() && !leaves() && !rebuilds()) {
             require("a cluster that has converged is left alone", !world.hasConverged());
         }
         if (decision instanceof Converged) {
@@ -143,6 +146,13 @@ final class Invariants {
     private void checkRemoval(Member member, ClusterId cluster) {
         List<Member> left = world.members(other -> other.voter() && !other.equals(member));
         require("a removal leaves a healthy quorum", 2 * world.countHealthy(left, cluster) > left.size());
+        if (rebuilds()) {
+            boolean allWell = world.countHealthy(left, cluster) == left.size()
+                    && left.stream().allMatch(world::hasCaughtUp);
+            require("a node rebuilds only itself, and only if it can return", world.isSelf(member) && isExpected());
+            require("a rebuild leaves two voters or more, all healthy and up to date", left.size() >= 2 && allWell);
+            return;
+        }
         if (leaves()) {
             List<Member> others = world.members(it -> it.voter() && !world.isSelf(it) && world.isExpected(it));
             boolean spare = world.countHealthy(others, cluster) >= seen.group().desiredCapacity();
@@ -223,7 +233,7 @@ final class Invariants {
     private void checkTurns() {
         Continuity known = seen.continuity();
         boolean serves = own.filter(Member::started).isPresent() && ownEtcd instanceof Serving;
-        if (!periodic || !known.settled() || !serves || leaves()) {
+        if (!periodic || !known.settled() || !serves || leaves() || rebuilds()) {
             return;
         }
         if (decision instanceof WriteTag && rule != Rule.RESTORE_SNAPSHOT) {
@@ -235,6 +245,10 @@ final class Invariants {
             boolean takesOver = world.isTurnOf(own.get(), made.basis().leader(), overdue.map(Overdue::since));
             require("expected nodes make changes in turn", isExpected() && (leads() || takesOver));
         }
+    }
+
+    private boolean rebuilds() {
+        return rule == Rule.REBUILD_MEMBER;
     }
 
     private boolean leaves() {
@@ -261,7 +275,9 @@ final class Invariants {
         if (decision instanceof TransferLeadership transfer) {
             Member next = transfer.to();
             boolean again = seen.continuity().transferred();
-            require("only a leader with a notice transfers the leadership", periodic && notice.isPresent() && leads());
+            require(
+                    "only a leader with a notice or bad data transfers the leadership",
+                    (rebuilds() || (periodic && notice.isPresent())) && leads());
             require("an at-risk node transfers the leadership once", !(isAtRisk() && again));
             require("another healthy voter leads next", next.voter() && !world.isSelf(next) && world.isHealthy(next));
         }
@@ -365,7 +381,7 @@ final class Invariants {
                 proxy ? proxyFile || passive : !proxyFile);
         if (!periodic && !OF_DISKS.contains(rule) && !replacesGivenUpCluster()) {
             boolean starts = decision instanceof WritePeersFile || decision instanceof KeepPeersFile;
-            boolean oneShot = starts || passive || decision instanceof ChangeMembership;
+            boolean oneShot = starts || passive || decision instanceof ChangeMembership || rebuilds();
             require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));
         }
         if (periodic && !seen.continuity().settled() && notice.isEmpty()) {

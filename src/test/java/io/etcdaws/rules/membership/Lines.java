@@ -5,6 +5,8 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Continuity.Overdue;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Examination.Flaw;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.InstanceState;
@@ -26,6 +28,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Parses the one-line notation for observations in scenarios and tests; see {@code scenarios/README.md}. A letter from
@@ -146,11 +149,11 @@ public final class Lines {
 
     /**
      * {@code empty}, {@code unknown}, {@code holds-data} if its ids cannot be read, or {@code member 3 of c1}; then
-     * perhaps {@code written-on a} or {@code unreadable-note}.
+     * perhaps {@code written-on a}, {@code unreadable-note}, {@code damaged}, {@code differs}, {@code rebuilt 2} or {@code disk-full}.
      */
     static DataDirectory data(String line) {
         List<String> words =
-                words(line, 1, 6, "<empty, unknown, holds-data or member ID of CLUSTER> [written-on INSTANCE]");
+                words(line, 1, 9, "<empty, unknown, holds-data or member ID of CLUSTER> [written-on INSTANCE]");
         DataDirectory data = switch (words.get(0)) {
             case "holds-data" -> DataDirectory.UNIDENTIFIED;
             case "without-log" -> new DataDirectory(Content.WITHOUT_LOG, Optional.empty(), Optional.empty());
@@ -162,8 +165,24 @@ public final class Lines {
         if (words.contains("unreadable-note")) {
             return InstanceNote.read("i-0000000a 1 c1 v2", data);
         }
+        data = data.with(examination(words, data));
         int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
+    }
+
+    private static Examination examination(List<String> words, DataDirectory data) {
+        Optional<Flaw> flaw = Stream.of(Flaw.Kind.values())
+                .filter(kind -> words.contains(kind.name().toLowerCase(Locale.ROOT)))
+                .findFirst()
+                .map(kind -> new Flaw(kind, data.identity().orElseThrow(), List.of("a check has failed")));
+        int rebuilt = words.indexOf("rebuilt");
+        return flaw.isEmpty()
+                ? Examination.NONE
+                : new Examination(
+                        flaw,
+                        Optional.empty(),
+                        rebuilt < 0 ? 0 : Integer.parseInt(words.get(rebuilt + 1)),
+                        words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE);
     }
 
     /**

@@ -390,6 +390,7 @@ public final class Scene {
     private Serving serving(Address address, Words words) {
         boolean leader = words.take("leader");
         boolean quorum = !words.take("no-quorum");
+        boolean alarmed = words.take("alarmed");
         List<Member> list = listOf(words);
         MemberId id = words.value("as")
                 .map(MemberId::parseDecimal)
@@ -407,20 +408,20 @@ public final class Scene {
                 id,
                 learner ? List.of() : list,
                 seenLeader,
-                quorum,
+                quorum && !alarmed,
                 learner,
                 version,
                 words.value("cluster-version").orElse(version.substring(0, version.lastIndexOf('.')) + ".0"),
                 Long.parseLong(words.value("term").orElse("2")),
                 Long.parseLong(words.value("index").orElse("10")),
-                database(words),
+                database(words, alarmed),
                 words.take("v2") ? Api.V2 : Api.V3);
     }
 
     /** Parses the file size and the used size in megabytes, such as {@code database 1000/400}. */
-    private static Database database(Words words) {
+    private static Database database(Words words, boolean alarmed) {
         boolean noSpace = words.take("no-space");
-        boolean corrupt = words.take("corrupt");
+        boolean corrupt = words.take("corrupt") || alarmed;
         String[] sizes = words.value("database").orElse("100/90").split("/", 2);
         return new Database(
                 Long.parseLong(sizes[0]) * 1_000_000, Long.parseLong(sizes[1]) * 1_000_000, noSpace, corrupt);

@@ -110,7 +110,10 @@ final class SmallWorlds {
         COPY_OF_1,
         COPY_OF_2,
         /** Its own ids, with a note of a later version. */
-        LATER_NOTE
+        LATER_NOTE,
+        /** Its own data, with a proof that it is bad. */
+        DAMAGED,
+        DIFFERS
     }
 
     /** Whether the group's tag and this node's peers file exist. From {@link #BOTH} on, both do, and the tag differs. */
@@ -177,6 +180,7 @@ final class SmallWorlds {
         return eachOfOneShotMode(check)
                 + eachOfPeriodicMode(check)
                 + eachDiskAndTag(check)
+                + eachWithBadData(check)
                 + eachOfDefragmenting(check);
     }
 
@@ -295,6 +299,26 @@ final class SmallWorlds {
                 + worlds(2, all, own, check)
                 + worlds(3, all, own, check)
                 + worlds(4, twins, besideTwin, check);
+    }
+
+    private static long eachWithBadData(Consumer<World> check) {
+        List<Peer> all = peers("""
+                LEADS..NO_QUORUM NOT_SERVING SILENT LAGS | VOTER   | RUNNING | IN_SERVICE
+                SERVES                                   | VOTER   | RUNNING | LEAVING
+                SERVES                                   | MOVED   | RUNNING | IN_SERVICE
+                LEARNER                                  | LEARNER | RUNNING | IN_SERVICE
+                NOT_SERVING OTHER_CLUSTER                | NOT     | RUNNING | IN_SERVICE
+                """);
+        List<Own> own = own("""
+                NOT_SERVING  | NOT VOTER | DAMAGED
+                LEADS SERVES | VOTER     | DIFFERS
+                """, """
+                ONCE SETTLED MISTAGGED | IN_SERVICE | AUTO | BOTH
+                TERMINATING            | LEAVING    | AUTO | BOTH
+                """);
+        return IntStream.rangeClosed(1, 5)
+                .mapToLong(instances -> worlds(instances, all, own, check))
+                .sum();
     }
 
     private static long eachOfDefragmenting(Consumer<World> check) {

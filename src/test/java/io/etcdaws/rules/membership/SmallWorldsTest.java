@@ -62,6 +62,7 @@ class SmallWorldsTest {
             leave-slow-disk: transfer
             no-change-needed: converged
             promote-learner: change membership, wait for other node
+            rebuild-member: change membership, transfer leadership
             refuse-copied-data: refuse, stop etcd
             refuse-data-without-log: refuse
             refuse-unknown-format: refuse

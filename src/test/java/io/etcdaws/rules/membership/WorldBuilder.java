@@ -141,6 +141,8 @@ final class WorldBuilder {
             case NOTED_COPY -> dataOf(1).writtenOn(id(1));
             case COPY_OF_1 -> dataOf(1);
             case COPY_OF_2 -> dataOf(2);
+            case DAMAGED -> Lines.data("member 3 of c1 damaged").writtenOn(id(SELF));
+            case DIFFERS -> Lines.data("member 3 of c1 differs").writtenOn(id(SELF));
             case LATER_NOTE -> dataOf(SELF).withUnreadableNote("has a later format");
         };
     }

@@ -1,0 +1,38 @@
+package io.etcdaws.reconcile;
+
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy.Role;
+import java.util.Optional;
+
+/**
+ * Locks and reads the local files at the start of a round, and examines the data if there is a reason. That may take long, so it comes
+ * before the probes, which must be fresh.
+ *
+ * @param etcdWasDown whether the last round of periodic mode saw no member on this node
+ */
+record RoundStart(Run run, boolean etcdWasDown) {
+    static RoundStart after(Optional<Observation> last, Run run) {
+        boolean down =
+                last.filter(seen -> seen.ownEtcd().reportedCluster().isEmpty()).isPresent();
+        return new RoundStart(run, run.isPeriodic() && down);
+    }
+
+    /** Empty if another etcd-aws process on this machine has the lock on the start of etcd. A plan changes nothing and needs no lock. */
+    Optional<LocalFiles.Contents> lockAndRead() throws LocalFiles.Unusable {
+        LocalFiles files = run.services().files();
+        if (!run.isPlan() && !files.tryLock()) {
+            return Optional.empty();
+        }
+        LocalFiles.Contents contents = files.read();
+        Optional<Flaw> difference =
+                run.isPeriodic() ? Flaw.provenBy(run.services().agreement().get()) : Optional.empty();
+        boolean differs = difference
+                .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
+                .isPresent();
+        if (run.policy().role() == Role.PROXY || !(differs || etcdWasDown || contents.etcdEndedEarly())) {
+            return Optional.of(contents);
+        }
+        return Optional.of(contents.with(files.examine().orElse(difference)));
+    }
+}

@@ -1,0 +1,232 @@
+package io.etcdaws.rules.membership;
+
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
+import io.etcdaws.model.Examination;
+import io.etcdaws.model.Examination.Flaw;
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.model.Self;
+import io.etcdaws.rules.membership.Decision.ChangeMembership;
+import io.etcdaws.rules.membership.Decision.TransferLeadership;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/rules.md). The rules for a removed
+ * member then set the data aside, and join again.
+ *
+ * <p>If the member must stay, the later rules decide as for good data. So a proof never keeps etcd from starting: it may be the only copy.
+ */
+public final class Rebuilding {
+    /** A disk that fails more often is not worth another copy. */
+    private static final int MOST_REBUILDS = 2;
+
+    /** One other copy cannot be checked against anything, and the next failure would lose it. */
+    private static final int FEWEST_OTHER_VOTERS = 2;
+
+    /** etcd reserves two files of its write-ahead log. */
+    private static final long LOG_BYTES = 128_000_000;
+
+    private static final String RUNBOOK = "see \"A member has bad data\" in docs/runbooks.md";
+
+    /** Why the member stays, and the way out. */
+    private record Obstacle(String why, String fix) {}
+
+    private final Flaw flaw;
+    private final Observation observation;
+    private final Policy policy;
+    private final Optional<ClusterView> cluster;
+
+    private Rebuilding(Flaw flaw, Observation observation, Policy policy) {
+        this.flaw = flaw;
+        this.observation = observation;
+        this.policy = policy;
+        // etcd's alarm CORRUPT only ends when the member is gone.
+        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        peers.replaceAll(
+                (address, state) -> state instanceof PeerState.Serving serving ? serving.apartFromAlarm() : state);
+        this.cluster = ClusterFinder.find(observation.with(peers))
+                .withQuorum()
+                .filter(view -> view.id().equals(flaw.of().cluster()));
+    }
+
+    private static Optional<Rebuilding> of(Observation observation, Policy policy) {
+        return observation.dataDirectory().flaw().map(flaw -> new Rebuilding(flaw, observation, policy));
+    }
+
+    static Optional<Decision> decide(Observation observation, Policy policy) {
+        return of(observation, policy).flatMap(Rebuilding::decide);
+    }
+
+    private Optional<Decision> decide() {
+        ClusterView view = cluster.orElse(null);
+        Member own = cluster.flatMap(it -> Self.in(it, observation)).orElse(null);
+        if (view == null || own == null) {
+            return Optional.empty();
+        }
+        return removeOwnMember(own, view).or(() -> giveUpLeadership(own, view));
+    }
+
+    private Optional<Decision> removeOwnMember(Member own, ClusterView view) {
+        if (findObstacle(own, view).isPresent()) {
+            return Optional.empty();
+        }
+        List<String> evidence = new ArrayList<>(flaw.evidence());
+        evidence.add(Describe.ownData(observation.dataDirectory()));
+        evidence.add(Removal.quorumWithout(own, view));
+        String why = problem() + ". Its member is removed, the data is set aside, and the node joins again";
+        return Optional.of(new ChangeMembership(new Remove(own), view, Rule.REBUILD_MEMBER.because(why, evidence)));
+    }
+
+    /**
+     * A node that joins copies the leader's data. Among a quorum of others is one with good data, so the leadership does not go round in a
+     * circle.
+     */
+    private Optional<Decision> giveUpLeadership(Member own, ClusterView view) {
+        long others = view.votersExcept(own).stream().filter(view::isReachable).count();
+        if (!policy.rebuilds()
+                || view.ignoresAlarm()
+                || others < ClusterView.quorumOf(view.voters().size())) {
+            return Optional.empty();
+        }
+        return Leaving.chooseNextLeader(own, view, voter -> true)
+                .map(next -> new TransferLeadership(
+                        next, view, Rule.REBUILD_MEMBER.because(problem() + ", and its member is the leader")));
+    }
+
+    /** Reports bad data, with the way out if it is not rebuilt. */
+    public static Optional<Condition> condition(Observation observation, Policy policy) {
+        return of(observation, policy).map(Rebuilding::condition);
+    }
+
+    private Condition condition() {
+        Optional<Obstacle> obstacle = cluster.isEmpty()
+                ? Optional.of(withoutQuorum())
+                : Self.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
+        return obstacle.map(it -> new Condition(
+                        Condition.Kind.BAD_DATA, problem() + ". It is not rebuilt, because " + it.why, it.fix))
+                .orElseGet(() -> new Condition(
+                        Condition.Kind.BAD_DATA,
+                        problem(),
+                        "nothing; etcd-aws rebuilds the member. If etcd is stopped: systemctl start etcd"));
+    }
+
+    /** Why etcd starts although its data is bad; empty if it is not. */
+    static Optional<String> describeStart(Observation observation) {
+        return observation
+                .dataDirectory()
+                .flaw()
+                .map(flaw -> "the data on this node is bad and cannot be rebuilt now, so etcd tries to run with it");
+    }
+
+    private String problem() {
+        return "the data on this node " + flaw;
+    }
+
+    private static Obstacle withoutQuorum() {
+        return new Obstacle(
+                "the other members have no quorum",
+                "start etcd on the other nodes. If they cannot have a quorum without this one, run on a node with good"
+                        + " data, or on this one if it is the only one: etcd-aws snapshot restore latest");
+    }
+
+    private Optional<Obstacle> findObstacle(Member own, ClusterView view) {
+        return checkOtherVoters(own, view)
+                .or(() -> checkSetting(own))
+                .or(this::checkLimit)
+                .or(() -> checkReturn(view))
+                .or(() -> checkSpace(view))
+                .or(() -> checkOtherChanges(own, view));
+    }
+
+    private static Optional<Obstacle> checkOtherVoters(Member own, ClusterView view) {
+        List<Member> others = view.votersExcept(own);
+        if (others.size() < FEWEST_OTHER_VOTERS) {
+            return Optional.of(new Obstacle(
+                    "the cluster has fewer than two other voters",
+                    "save a snapshot on the node with good data, and " + RUNBOOK));
+        }
+        return others.stream()
+                .filter(voter -> !view.isReachable(voter) || !view.hasCaughtUp(voter))
+                .findFirst()
+                .map(voter -> new Obstacle(
+                        voter + " is not healthy and up to date",
+                        "bring back " + voter + ". If its data is bad, too, " + RUNBOOK));
+    }
+
+    private Optional<Obstacle> checkSetting(Member own) {
+        return policy.rebuilds()
+                ? Optional.empty()
+                : Optional.of(new Obstacle("membership.rebuild is off", "etcdctl member remove " + own.id()));
+    }
+
+    private Optional<Obstacle> checkLimit() {
+        int rebuilds = observation.dataDirectory().examination().rebuilds();
+        return rebuilds < MOST_REBUILDS
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "this node was already rebuilt " + rebuilds + " times within "
+                                + Examination.REBUILDS_COUNT_FOR.toDays()
+                                + " days, so its disk or memory may be faulty",
+                        "replace the instance: aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "
+                                + observation.self().id() + " --no-should-decrement-desired-capacity"));
+    }
+
+    /** A node that could not join again does not leave. */
+    private Optional<Obstacle> checkReturn(ClusterView view) {
+        if (GroupAdmission.ofSelf(observation, Rule.REBUILD_MEMBER).isPresent()) {
+            return Optional.of(new Obstacle("this instance is not in service", "wait for its replacement"));
+        }
+        boolean onlyCluster =
+                ClusterFinder.clustersOfTheGroup(observation).stream().allMatch(view.id()::equals)
+                        && observation.tag().stream().allMatch(tag -> tag.names(view.id()));
+        return onlyCluster
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "the group or its tag has another cluster", "correct that first; see etcd-aws doctor"));
+    }
+
+    /** The bad data stays on the disk. */
+    private Optional<Obstacle> checkSpace(ClusterView view) {
+        long needed = LOG_BYTES
+                + view.voters().stream()
+                        .mapToLong(voter -> view.databaseOf(voter).size())
+                        .max()
+                        .orElse(0);
+        return observation.dataDirectory().examination().freeBytes() >= needed
+                ? Optional.empty()
+                : Optional.of(new Obstacle(
+                        "the disk has no space for a second copy of the data",
+                        "delete member.old-* in etcd's data directory, or enlarge the volume"));
+    }
+
+    /** A member that is down does not wait for this, because etcd lets no node join until it is removed. */
+    private Optional<Obstacle> checkOtherChanges(Member own, ClusterView view) {
+        if (!(view.stateOf(own) instanceof PeerState.Serving)) {
+            return Optional.empty();
+        }
+        List<Member> withOwn =
+                Stream.concat(view.voters().stream(), Stream.of(own)).toList();
+        boolean joins = !observation.expectedWithout(withOwn).isEmpty();
+        boolean leaves = RootVolume.rebooting(observation).isPresent()
+                || view.votersExcept(own).stream()
+                        .flatMap(voter -> observation.instanceOf(voter).stream())
+                        .anyMatch(instance -> !instance.expected());
+        return joins || leaves
+                ? Optional.of(new Obstacle(
+                        "another node is joining or leaving",
+                        "wait for that node. If it is stuck, run etcd-aws doctor there"))
+                : Optional.empty();
+    }
+}

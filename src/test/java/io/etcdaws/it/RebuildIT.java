@@ -1,0 +1,184 @@
+package io.etcdaws.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.sandbox.NodeServices;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A member with bad data is rebuilt while a client writes, but only with proof and a safe rest. */
+class RebuildIT extends WholeProgramTest {
+    private static final String RIGHT = "the-right-value";
+    private static final String WRONG = "the-wrong-value";
+
+    @Test
+    @Capability
+    void aMemberWithADamagedDatabaseIsRebuilt() {
+        LiveGroup live = formed(groupOf(3));
+        LabNode sick = live.follower();
+        live.mayLeave(sick.id());
+
+        whileStopped(sick, Spoiling::damageDatabase);
+
+        assertRebuilt(live, sick, "of the database has a wrong header");
+    }
+
+    @Test
+    void aMemberWithATornLogIsRebuilt() {
+        LiveGroup live = formed(groupOf(3, Etcd.V3_5));
+        LabNode sick = live.follower();
+        live.mayLeave(sick.id());
+        Awaitility.await("a long log").until(() -> live.writer().acknowledged() > 50);
+
+        whileStopped(sick, Spoiling::tearLog);
+
+        assertRebuilt(live, sick, "the write-ahead log ends at entry");
+    }
+
+    @Test
+    void aFollowerWithAWrongValueIsRebuilt() {
+        LiveGroup live = formed(groupOf(3));
+        LabNode sick = live.follower();
+        live.mayLeave(sick.id());
+
+        changeValue(sick);
+
+        assertRebuilt(live, sick, "differs from that of the majority");
+    }
+
+    @Test
+    void aLeaderWithAWrongValueIsRebuiltAndNoFollowerIs() {
+        LiveGroup live = formed(groupOf(3));
+        LabNode sick = live.leader();
+        live.mayLeave(sick.id());
+
+        changeValue(sick);
+
+        assertRebuilt(live, sick, "differs from that of the majority");
+    }
+
+    @Test
+    void writesContinueAfterEtcdsOwnAlarmIfTheRebuildIsSwitchedOn() {
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--corrupt-check-time=3s");
+        LiveGroup live = formed(group, node -> node.with("ETCD_AWS_MEMBERSHIP_REBUILD", "false"));
+        LabNode sick = live.follower();
+        live.mayLeave(sick.id());
+        changeValue(sick);
+        Awaitility.await("the alarm")
+                .until(() -> sick.etcdctl("alarm", "list").stdout().contains("CORRUPT"));
+        awaitSaid(sick, "It is not rebuilt, because membership.rebuild is off");
+        assertEquals(0, sick.dataSetAside());
+
+        sick.with("ETCD_AWS_MEMBERSHIP_REBUILD", "true").machine().periodic().kill();
+
+        assertRebuilt(live, sick, "differs from that of the majority");
+    }
+
+    @Test
+    void oneOfTwoMembersKeepsItsDamagedDataAndSaysWhatToDo() {
+        LiveGroup live = formed(groupOf(2));
+        LabNode sick = live.follower();
+        live.withoutInvariants();
+
+        whileStopped(sick, Spoiling::damageDatabase);
+
+        awaitSaid(sick, "so etcd tries to run with it");
+        String data = doctor(sick, "data");
+        assertTrue(data.matches("FAIL  data: the data on this node is damaged .* snapshot restore latest"), data);
+        assertNothingWasRebuilt(live);
+    }
+
+    @Test
+    void anEtcdThatExitsForAnotherReasonKeepsItsDataAndItsErrorIsReported() {
+        LiveGroup live = formed(groupOf(3));
+        LabNode node = live.follower();
+
+        whileStopped(node, it -> it.withEtcdFlag("--no-such-option"));
+
+        String error = "etcd on this node exits with the error \"flag provided but not defined: -no-such-option\"";
+        awaitSaid(node, error);
+        assertTrue(doctor(node, "cluster").contains(error));
+        assertTrue(doctor(node, "data").startsWith("ok "));
+        assertNothingWasRebuilt(live);
+    }
+
+    private LiveGroup formed(LabGroup group) {
+        return formed(group, node -> {});
+    }
+
+    private LiveGroup formed(LabGroup group, Consumer<LabNode> setUp) {
+        LiveGroup live = live(
+                        group,
+                        setUp.andThen(node -> node.with(
+                                "ETCD_AWS_ETCD_LOG_FILE",
+                                node.directory().resolve(NodeServices.ETCD_LOG).toString())))
+                .formed();
+        live.leader().etcdctl("put", "precious", RIGHT).succeeded();
+        return live;
+    }
+
+    private static void whileStopped(LabNode node, Consumer<LabNode> action) {
+        node.machine().etcd().disable();
+        node.killEtcd();
+        action.accept(node);
+        node.machine().etcd().enable();
+    }
+
+    private static void changeValue(LabNode node) {
+        Awaitility.await("the wrong value").until(() -> {
+            Spoiling.replace(Spoiling.database(node), RIGHT, WRONG);
+            Result read = node.etcdctl("get", "precious", "--consistency=s");
+            return read.stdout().contains(WRONG) || read.stderr().contains("corrupt cluster");
+        });
+    }
+
+    private static void awaitSaid(LabNode node, String text) {
+        Awaitility.await(text).until(() -> ProgramLogs.messages(node).anyMatch(line -> line.contains(text)));
+    }
+
+    private static String doctor(LabNode node, String check) {
+        return node.run("doctor")
+                .stdout()
+                .lines()
+                .filter(line -> line.contains("  " + check + ": "))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static List<JsonObject> rebuilds(LiveGroup live) {
+        return ProgramLogs.audits(live.running()).stream()
+                .map(ProgramLogs.Audit::json)
+                .filter(audit -> audit.get("rule").getAsString().equals("rebuild-member"))
+                .filter(audit -> audit.get("outcome").getAsString().equals("changed"))
+                .toList();
+    }
+
+    private static void assertNothingWasRebuilt(LiveGroup live) {
+        assertEquals(List.of(), rebuilds(live));
+        live.running().forEach(node -> assertEquals(0, node.dataSetAside()));
+    }
+
+    private static void assertRebuilt(LiveGroup live, LabNode sick, String why) {
+        Awaitility.await("the data to be set aside")
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> sick.dataSetAside() > 0);
+        live.awaitConverged();
+        int before = live.writer().acknowledged();
+        Awaitility.await("writes").until(() -> live.writer().acknowledged() > before);
+        for (LabNode node : live.running()) {
+            assertEquals(node == sick ? 1 : 0, node.dataSetAside());
+            assertEquals(
+                    "precious\n" + RIGHT + "\n", node.etcdctl("get", "precious").succeeded());
+        }
+        List<JsonObject> audits = rebuilds(live);
+        assertTrue(!audits.isEmpty() && audits.get(0).get("why").getAsString().contains(why), audits::toString);
+        live.verify();
+    }
+}

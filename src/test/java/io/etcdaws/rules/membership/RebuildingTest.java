@@ -1,0 +1,122 @@
+package io.etcdaws.rules.membership;
+
+import static io.etcdaws.rules.membership.Decisions.assertDecides;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.config.Defaults;
+import io.etcdaws.model.Condition;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Node c has bad data. */
+class RebuildingTest {
+    private static final String OWN = "member 3 of c1 ";
+
+    private static Scene scene(String data, String nodes) {
+        return Scene.running("c", nodes.split("; ")).data(OWN + data);
+    }
+
+    private static Condition condition(Observation seen, Policy policy) {
+        return Rebuilding.condition(seen, policy).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            damaged           | a leader; b voter; c voter not-serving
+            damaged rebuilt 1 | a leader; b voter; c voter not-serving
+            damaged           | a leader; b voter; c learner not-serving
+            differs           | a leader; b voter; c voter
+            differs           | a voter; b voter; c leader
+            differs           | a leader alarmed; b voter alarmed; c voter alarmed
+            # etcd lets d join only after this member is removed.
+            damaged           | a leader; b voter, Terminating:Wait; c voter not-serving; d not-serving
+            """)
+    void removesItsOwnMember(String data, String nodes) {
+        assertDecides("rebuild-member", "remove c", "a check has failed", scene(data, nodes));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            damaged           | c voter not-serving                                          | have no quorum        | snapshot restore
+            damaged           | a voter no-quorum; c voter not-serving                       | have no quorum        | snapshot restore
+            differs           | a leader; c voter                                            | fewer than two other  | save a snapshot
+            differs           | a leader; b voter silent; c voter                            | is not healthy        | bring back
+            differs           | a leader index 5000; b voter; c voter                        | is not healthy and up | bring back
+            damaged           | a leader; b voter; c voter not-serving; d voter; e voter silent | is not healthy     | bring back
+            damaged rebuilt 2 | a leader; b voter; c voter not-serving                       | 2 times within 7 days | terminate-instance
+            differs disk-full | a leader; b voter; c voter                                   | no space              | enlarge the volume
+            differs           | a leader; b voter; c voter; d learner                        | joining or leaving    | wait for
+            differs           | a leader; b voter; c voter; d not-serving                    | joining or leaving    | wait for
+            differs           | a leader; b voter, Terminating:Wait; c voter                 | joining or leaving    | wait for
+            damaged           | a leader; b voter; c voter not-serving, Detaching            | not in service        | replacement
+            """)
+    void otherwiseDecidesAsForGoodDataAndSaysWhy(String data, String nodes, String why, String fix) {
+        Scene scene = scene(data, nodes);
+
+        assertEquals(Decisions.format(scene("", nodes).decide()), Decisions.format(scene.decide()));
+        Condition condition = condition(scene.observation(), scene.policy());
+        assertTrue(condition.message().contains(why) && condition.fix().contains(fix), condition::toString);
+    }
+
+    @Test
+    void oneShotModeRebuildsToo() {
+        assertDecides(
+                "remove c",
+                scene("damaged", "a leader; b voter; c voter not-serving").once());
+    }
+
+    @Test
+    void damagedDataThatMayBeTheOnlyCopyIsStillStarted() {
+        Scene alone = scene("damaged", "c voter not-serving").once();
+
+        assertDecides("start-with-own-data", "keep peers file", "is bad and cannot be rebuilt now", alone);
+    }
+
+    @Test
+    void aWrongLeaderThatMustStayLetsNoNodeCopyItsData() {
+        Scene scene = scene("differs", "a voter; b voter; c leader; d not-serving");
+
+        assertDecides("rebuild-member", "transfer leadership to a", "is the leader", scene);
+    }
+
+    @Test
+    void aNodeThatCouldNotJoinAgainStays() {
+        Scene scene = scene("differs", "a leader; b voter; c voter").tag("c9");
+
+        assertTrue(condition(scene.observation(), scene.policy()).message().contains("another cluster"));
+        assertEquals(Optional.empty(), Rebuilding.decide(scene.observation(), scene.policy()));
+    }
+
+    @Test
+    void theSettingTurnsItOff() {
+        Observation seen = scene("differs", "a voter; b voter; c leader").observation();
+        Policy off = Defaults.POLICY.with("rebuilds", false).build();
+
+        assertEquals(Optional.empty(), Rebuilding.decide(seen, off));
+        assertEquals("etcdctl member remove 3", condition(seen, off).fix());
+    }
+
+    @Test
+    void aProofAboutAnEarlierMemberDoesNotCount() {
+        Scene scene = scene("", "a leader; b voter; c voter");
+        Observation seen =
+                scene.observation().with(Lines.data("member 9 of c1 differs").examination());
+
+        assertEquals(
+                Rule.NO_CHANGE_NEEDED,
+                Decider.decide(seen, scene.policy()).reason().rule());
+    }
+
+    @Test
+    void theDataIsSetAsideOnlyAfterTheRemovalAndBeforeEtcdStarts() {
+        assertDecides(
+                "set aside",
+                scene("damaged", "a leader; b voter; c not-serving").once());
+        assertDecides("wait until safe", scene("damaged", "a leader; b voter; c not-serving"));
+    }
+}

@@ -1,0 +1,83 @@
+package io.etcdaws.simulation;
+
+import java.util.List;
+
+/** Damages data and lets it diverge, and knows when only an operator can repair that. */
+final class BadData {
+    private final Simulation world;
+    private int changedValues;
+
+    BadData(Simulation world) {
+        this.world = world;
+    }
+
+    void apply(Step step, SimulatedInstance machine, SimulatedInstance next) {
+        boolean odd = step.amount() % 2 == 1;
+        switch (step.kind()) {
+            case SPOIL_DURING_REPLACEMENT -> {
+                world.aws.retire(next);
+                world.time.after(step.amount() * 1000L, () -> spoil(machine, !odd));
+            }
+            case CORRUPT_ALARM -> {
+                spoil(machine, false);
+                world.api.alarm(machine.hasData(BadData::isBad));
+                world.time.after(step.amount() * 4000L, () -> world.api.alarm(false));
+            }
+            default -> {
+                spoil(machine, step.kind() == Step.Kind.DAMAGE);
+                if (step.amount() % 3 == 0) {
+                    spoil(next, step.kind() == Step.Kind.DAMAGE);
+                }
+            }
+        }
+    }
+
+    /** Only data that has served has anything to lose. */
+    private void spoil(SimulatedInstance machine, boolean damage) {
+        DataDisk data = machine.data;
+        if (data == null || !data.decided() || !machine.runs() || world.quiet) {
+            return;
+        }
+        world.note("world", (damage ? "damages the data on " : "changes a value on ") + machine);
+        world.disturbed();
+        if (!damage) {
+            data.wrongValues = ++changedValues;
+            return;
+        }
+        data.damaged = true;
+        if (machine.etcd != null) {
+            world.etcd.kill(machine.etcd);
+            world.startEtcdLater(machine);
+        }
+    }
+
+    static boolean isBad(DataDisk data) {
+        return data.damaged || data.wrongValues != 0;
+    }
+
+    /** Whether the group has bad data that the program must not repair, or cannot see. */
+    boolean needsOperator() {
+        List<SimulatedInstance> bad = world.machines().stream()
+                .filter(machine -> machine.runs() && machine.hasData(BadData::isBad))
+                .toList();
+        if (bad.isEmpty()) {
+            return false;
+        }
+        int voters =
+                world.leader().map(leader -> leader.state().voters().size()).orElse(0);
+        return !world.plan.examinesData()
+                || voters < 3
+                || (bad.size() > 1 && !areOutvoted(bad, voters))
+                || bad.stream().anyMatch(it -> !it.inGroup || it.rebuilt.size() >= 2)
+                // Members that have joined since the last verdict may have copied wrong data, so they prove nothing.
+                || bad.stream().anyMatch(BadData::hasOnlyNewWitnesses);
+    }
+
+    private static boolean areOutvoted(List<SimulatedInstance> bad, int voters) {
+        return voters >= 5 && bad.size() == 2 && bad.stream().noneMatch(it -> it.hasData(data -> data.damaged));
+    }
+
+    private static boolean hasOnlyNewWitnesses(SimulatedInstance machine) {
+        return machine.periodic().stream().anyMatch(program -> program.comparisons.isUndecided());
+    }
+}

@@ -1,0 +1,87 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.model.Member;
+import io.etcdaws.model.MemberId;
+import io.etcdaws.model.MembershipChange.Remove;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A node only gives up its member if the data is bad, and the cluster can spare it. */
+record RebuildInvariants(Simulation world) {
+    List<Invariant> all() {
+        return List.of(new GoodDataIsNeverGivenUp(), new RebuildLeavesASafeRest(), new RebuildsAreLimited());
+    }
+
+    /** Whether a node that stays in the group removes the member whose data it has. */
+    private static boolean isRebuild(InFlight flight) {
+        return flight.change() instanceof Remove remove
+                && flight.machine().hasDataOf(remove.member().id())
+                && flight.machine().rebuilt.contains(remove.member().id())
+                && !(flight.program().isPeriodic() && flight.machine().notice().isPresent());
+    }
+
+    /** A rebuild never removes a member with good data, and so never sets that data aside. */
+    final class GoodDataIsNeverGivenUp extends Invariant {
+        private boolean wrongMajority;
+
+        /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
+        @Override
+        void committed(SimulatedEtcd leader, Entry entry) {
+            int wrong = leader.disk.wrongValues;
+            wrongMajority |= wrong != 0
+                    && entry.state()
+                            .hasQuorumOf(voter -> world.survivingDisks()
+                                    .anyMatch(disk -> disk.self.equals(voter.id()) && disk.wrongValues == wrong));
+        }
+
+        @Override
+        void sent(InFlight flight) {
+            if (isRebuild(flight) && !flight.machine().hasData(BadData::isBad) && !wrongMajority) {
+                throw violated(flight + " gives up good data");
+            }
+        }
+    }
+
+    /** After a rebuild has removed a voter, at least two are left, and all of them run. */
+    final class RebuildLeavesASafeRest extends Invariant {
+        private final Set<InFlight> rebuilds = new HashSet<>();
+
+        @Override
+        void sent(InFlight flight) {
+            if (isRebuild(flight)) {
+                rebuilds.add(flight);
+            }
+        }
+
+        @Override
+        void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
+            if (!rebuilds.contains(flight) || world.disturbedSince(flight.blindSince())) {
+                return;
+            }
+            int voters = entry.state().voters().size();
+            int running = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
+            if (voters < 2 || running < voters) {
+                throw violated(flight + " left " + running + " running of " + voters + " voters");
+            }
+        }
+    }
+
+    /** A bad disk causes no endless loop. */
+    static final class RebuildsAreLimited extends Invariant {
+        private final Map<SimulatedInstance, Set<MemberId>> rebuilt = new HashMap<>();
+
+        @Override
+        void sent(InFlight flight) {
+            if (isRebuild(flight)) {
+                Set<MemberId> members = rebuilt.computeIfAbsent(flight.machine(), first -> new HashSet<>());
+                flight.change().changedMember().ifPresent(members::add);
+                if (members.size() > 2) {
+                    throw violated(flight + " is the third rebuild of this node");
+                }
+            }
+        }
+    }
+}

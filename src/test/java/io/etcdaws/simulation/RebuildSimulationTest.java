@@ -1,0 +1,88 @@
+package io.etcdaws.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.simulation.Step.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Bad data is repaired where that is safe, and nowhere else. */
+@ExtendWith(QuietLog.class)
+final class RebuildSimulationTest {
+    private static final List<Kind> SPOILING =
+            List.of(Kind.DAMAGE, Kind.DIVERGE, Kind.SPOIL_DURING_REPLACEMENT, Kind.CORRUPT_ALARM);
+
+    @AutoClose
+    private final VirtualActors actors = new VirtualActors();
+
+    /** If 3 divides the amount, two members are bad at once. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, DAMAGE, 1, 1",
+        "3, DIVERGE, 1, 1",
+        "3, CORRUPT_ALARM, 100, 1",
+        "5, DIVERGE, 3, 2",
+        "5, SPOIL_DURING_REPLACEMENT, 2, 1",
+        "1, DAMAGE, 1, 0",
+        "2, DAMAGE, 1, 0",
+        "2, DIVERGE, 1, 0",
+        "3, DAMAGE, 3, 0",
+        "3, DIVERGE, 3, 0",
+        "5, DAMAGE, 3, 0"
+    })
+    void setsExactlyTheBadDataAsideThatTheClusterCanSpare(int nodes, Kind fault, int amount, long setAside) {
+        for (int who = 0; who < 3; who++) {
+            assertEquals(setAside, countSetAside(who, nodes, new Step(60_000, fault, who, amount)));
+        }
+    }
+
+    @Test
+    void aDiskThatKeepsFailingIsRebuiltTwice() {
+        Step[] faults = LongStream.of(60_000, 160_000, 260_000)
+                .mapToObj(at -> new Step(at, Kind.DAMAGE, 1, 1))
+                .toArray(Step[]::new);
+
+        assertEquals(2, countSetAside(1, 3, faults));
+    }
+
+    @Test
+    void allInvariantsHoldIfEveryScheduleHasBadData() {
+        assertEquals(Map.of(), new ParallelRun(1, 50, RebuildSimulationTest::withBadData).failed);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void theyAlsoHoldInManyMoreOfTheseSchedules() {
+        assertEquals(Map.of(), new ParallelRun(51, 1_000, RebuildSimulationTest::withBadData).failed);
+    }
+
+    /** An ordinary schedule, and bad data soon after the cluster has formed. */
+    static Plan withBadData(long seed) {
+        Plan plan = Plan.of(seed, 3, 7);
+        SplittableRandom random = new SplittableRandom(~seed);
+        Kind kind = SPOILING.get(random.nextInt(SPOILING.size()));
+        List<Step> steps = new ArrayList<>(plan.steps());
+        steps.add(new Step(random.nextLong(15_000, 40_000), kind, random.nextInt(7), 1 + random.nextInt(40)));
+        return new Plan(plan.seed(), plan.nodes(), plan.version(), plan.options(), steps, 120_000);
+    }
+
+    private long countSetAside(long seed, int nodes, Step... steps) {
+        Plan plan = new Plan(seed, nodes, EtcdModel.Version.V3_5, Set.of(Plan.Option.HOOKS), List.of(steps), 400_000);
+        List<String> lines = new ArrayList<>();
+        assertEquals(Optional.empty(), Simulation.explain(plan, actors, lines::add));
+        return lines.stream()
+                .filter(line -> line.endsWith("  sets the old data aside"))
+                .count();
+    }
+}
