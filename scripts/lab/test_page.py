@@ -1,5 +1,6 @@
 """Uses the sandbox's web page in a real browser."""
 
+import json
 import os
 import re
 import subprocess
@@ -53,6 +54,7 @@ class Sandbox:
         node = re.findall(r"node \d+", self.text())[0]
         self.click(f"Isolate: {node}")
         shown = self.wait(lambda: self.reads("heading", "Degraded: 2 of 3 voters healthy, none can fail"))
+        self.wait(lambda: f"{node} is isolated" in self.text() and "choose Reconnect on its card" in self.text())
         self.click(f"Reconnect: {node}")
         self.wait_healthy()
         return shown
@@ -87,6 +89,27 @@ class PageTest(unittest.TestCase):
     def test_drawsWhatCanBeRestored(self) -> None:
         self.sandbox.wait(lambda: re.search(r"Any moment from \S+ to .*, revisions \d+ to \d+", self.sandbox.text()))
         self.assertGreater(self.sandbox.browser.run('document.querySelector("#bar [data-mood=GOOD]").offsetWidth'), 100)
+
+    def test_aCommandIsCodeThatIsCopiedWholeAndBreaksOnlyBetweenWords(self) -> None:
+        terminate = "aws autoscaling terminate-instance-in-auto-scaling-group --instance-id i-1 --no-should-decrement-desired-capacity"
+        compact = """etcdctl compact $(etcdctl endpoint status -w fields | awk '/"Revision"/ { print $3 }')"""
+        advice = {
+            f"replace the instance: {terminate}": [terminate],
+            f"delete the history: {compact}. Periodic mode then goes on": [compact],
+            "start etcd there (systemctl start etcd), or run etcd-aws doctor on that node": ["systemctl start etcd", "etcd-aws doctor"],
+            "run etcd-aws in periodic mode; see journalctl -u etcd -u etcd-aws": ["journalctl -u etcd -u etcd-aws"],
+            "etcd-aws snapshot restore '<b>a. b</b>' --replace": ["etcd-aws snapshot restore '<b>a. b</b>' --replace"],
+        }
+        shown = self.sandbox.browser.run(f"""import("./page.js").then((page) => {json.dumps(list(advice))}.map((text) => {{
+          const element = document.body.appendChild(document.createElement("p"));
+          element.style.width = "12rem";
+          page.setAdvice(element, text);
+          const copied = [...element.querySelectorAll("code")].map((code) => (getSelection().selectAllChildren(code), String(getSelection())));
+          const broken = [...element.querySelectorAll("code span")].filter((word) => word.getClientRects().length > 1).length;
+          element.remove();
+          return [element.textContent, copied, broken];
+        }}))""")
+        self.assertEqual([[text, commands, 0] for text, commands in advice.items()], shown)
 
     def test_theNodesOwnPageSaysTheSame(self) -> None:
         address = re.findall(r"127\.\d+\.0\.\d+", self.sandbox.text())[0]

@@ -20,6 +20,24 @@ export function set(target, values) {
 
 export const setText = (element, text) => set(element, { textContent: text });
 
+// A command begins with a program and one of its words. It ends with its sentence, or before a word that no command has.
+const PROGRAM = /(?:etcd-aws (?:--|snapshot|doctor|defrag|plan|setup|restart-etcd|certificates|history|undo)|etcdctl |aws (?:autoscaling|ec2|ssm|cloudformation) |systemctl |journalctl -)/;
+const ARGUMENTS = /(?:\$\([^)]*\)|'[^']*'|(?![.,;:](?: |$)| \(| (?:and|or|on|if|to|as|says|shows|there|first)\b(?!\S*[-=]))[^)])*/;
+const COMMAND = new RegExp(`(?<![\\w/-])(${PROGRAM.source}${ARGUMENTS.source})`);
+
+/** Sets a text whose commands are code. Their lines break only between words, and one click selects a command. */
+export function setAdvice(element, text) {
+  if (element.textContent === text) return;
+  const word = (textContent) => Object.assign(document.createElement("span"), { textContent });
+  element.replaceChildren(...text.split(COMMAND).map((part, index) => {
+    if (index % 2 === 0) return part;
+    const code = document.createElement("code");
+    code.className = "command";
+    code.append(...part.split(/( )/).map((each) => (each === " " ? each : word(each))));
+    return code;
+  }));
+}
+
 /** Puts the item's values into its elements that name them in data-text. */
 function fill(element, item) {
   for (const part of element.querySelectorAll("[data-text]")) {
@@ -65,7 +83,10 @@ function drawHead(view, now) {
     ? `For ${duration(now - view.since)}. ${leader ? `Leader: ${leader.name}` : "No leader"}. Last checked ${duration(now - view.checkedAt)} ago.`
     : "");
   setText($("detail"), view.detail);
-  list($("problems"), "problem", view.problems, (problem) => problem.text);
+  list($("problems"), "problem", view.problems, (problem) => problem.text, (element, problem) => {
+    fill(element, problem);
+    setAdvice(element.querySelector(".advice"), problem.fix);
+  });
   set(document, { title: `${view.answer.text} – ${view.title}` });
 }
 
@@ -134,7 +155,7 @@ function drawEvent(event) {
   time.title = at.toLocaleString();
   setText(time, moment(at, new Date()));
   for (const fact of event.evidence) {
-    element.querySelector("ul").append(Object.assign(document.createElement("li"), { textContent: fact }));
+    setAdvice(element.querySelector("ul").appendChild(document.createElement("li")), fact);
   }
   element.querySelector(".rule").hidden = !event.rule;
   if (!event.rule && event.evidence.length === 0) {
