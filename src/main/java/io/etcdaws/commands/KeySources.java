@@ -9,6 +9,7 @@ import io.etcdaws.etcd.KeySpace;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SnapshotId;
@@ -29,7 +30,7 @@ import java.util.Optional;
  * @param etcd empty if no cluster has quorum
  * @param backup of the cluster that serves, or else of the one with the newest snapshot
  */
-record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scratch) {
+record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scratch, Observation seen) {
     static KeySources open(Session session) throws CommandFailed, CredentialsException, IOException {
         ClusterAccess access = session.cluster();
         Observation seen = access.observe();
@@ -44,11 +45,11 @@ record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scra
                 : serving;
         Optional<Backup> backup = snapshots.flatMap(all -> cluster.map(it -> new Backup(all, it)));
         if (etcd.isEmpty() && backup.isEmpty()) {
-            throw noCluster();
+            throw noCluster(seen);
         }
         Scratch scratch = new Scratch(Scratch.USUAL_PARENT);
         session.atEnd(scratch);
-        return new KeySources(etcd, backup, scratch);
+        return new KeySources(etcd, backup, scratch, seen);
     }
 
     /** A healthy one, if possible this node's. */
@@ -62,9 +63,14 @@ record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scra
                 .max(Comparator.comparing(seen.self().address()::equals));
     }
 
-    static CommandFailed noCluster() {
+    KeySpace requireEtcd() throws CommandFailed {
+        return etcd.orElseThrow(() -> noCluster(seen));
+    }
+
+    private static CommandFailed noCluster(Observation seen) {
         return new CommandFailed(
                 ExitCode.REFUSED,
-                "found no cluster with a quorum to read the keys from. Run etcd-aws doctor to see why");
+                "found no cluster with a quorum to read the keys from: " + String.join("; ", Describe.peers(seen))
+                        + ". etcd-aws doctor says what to do");
     }
 }

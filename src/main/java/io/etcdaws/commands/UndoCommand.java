@@ -92,7 +92,7 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
         }
         invocation.value(AT).flatMap(TypedTime::explanation).ifPresent(it -> session.say("--at " + it));
         KeySources sources = KeySources.open(session);
-        KeySpace etcd = sources.etcd().orElseThrow(KeySources::noCluster);
+        KeySpace etcd = sources.requireEtcd();
         long present = etcd.revision();
         long revision = time.isPresent()
                 ? new Dating(sources.backup(), sources.scratch(), FOR_THE_RECORDER, session::say)

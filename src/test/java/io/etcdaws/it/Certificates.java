@@ -7,6 +7,11 @@ import java.util.stream.Stream;
 /** A certificate authority, and one certificate for all servers and clients of a group. */
 record Certificates(Path directory) {
     static Certificates create(Path directory, LabGroup group) {
+        return create(directory, group, "/CN=node");
+    }
+
+    /** With authentication, etcd's JSON gateway refuses a subject that has a common name. */
+    static Certificates create(Path directory, LabGroup group, String subject) {
         Processes.run("""
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=serverAuth,clientAuth \
@@ -14,9 +19,9 @@ record Certificates(Path directory) {
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=lab -keyout ca.key -out ca.pem
                 # The old form of an EC key, "BEGIN EC PRIVATE KEY", which many etcd set-ups have.
                 openssl ecparam -name prime256v1 -genkey -noout -out node.key
-                openssl req -new -key node.key -subj /CN=node -out node.csr
+                openssl req -new -key node.key -subj %s -out node.csr
                 openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 2 -extfile node.ext -out node.pem
-                """.formatted(directory, group.node(0).address().replaceFirst("\\d+$", "")));
+                """.formatted(directory, group.node(0).address().replaceFirst("\\d+$", ""), subject));
         return new Certificates(directory);
     }
 

@@ -148,7 +148,7 @@ class UndoIT extends WholeProgramTest {
     void worksWithTlsAndAuthentication(Etcd version) throws IOException {
         LabGroup group = groupOf(1, version, "--max-txn-ops=50", "--bcrypt-cost=4");
         LabNode node = group.node(0);
-        Certificates.create(directory, group).protect(node);
+        Certificates.create(directory, group, "/O=node").protect(node);
         group.serving();
         put(node, "/a/large", "x".repeat(1_500_000));
         IntStream.range(0, 100).forEach(key -> put(node, "/a/" + key, key + "y".repeat(10_000)));
