@@ -9,6 +9,7 @@ import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.NodeServices;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -79,7 +80,9 @@ class RebuildIT extends WholeProgramTest {
 
         sick.with("ETCD_AWS_MEMBERSHIP_REBUILD", "true").machine().periodic().kill();
 
-        assertRebuilt(live, sick, "differs from that of the majority");
+        // During the alarm no member reports that it is healthy, so the recorder cannot judge the removal.
+        awaitRebuilt(live, sick, "differs from that of the majority");
+        assertEquals(Set.of(), live.writer().lost());
     }
 
     @Test
@@ -166,6 +169,11 @@ class RebuildIT extends WholeProgramTest {
     }
 
     private static void assertRebuilt(LiveGroup live, LabNode sick, String why) {
+        awaitRebuilt(live, sick, why);
+        live.verify();
+    }
+
+    private static void awaitRebuilt(LiveGroup live, LabNode sick, String why) {
         Awaitility.await("the data to be set aside")
                 .atMost(Duration.ofMinutes(3))
                 .until(() -> sick.dataSetAside() > 0);
@@ -179,6 +187,5 @@ class RebuildIT extends WholeProgramTest {
         }
         List<JsonObject> audits = rebuilds(live);
         assertTrue(!audits.isEmpty() && audits.get(0).get("why").getAsString().contains(why), audits::toString);
-        live.verify();
     }
 }

@@ -112,9 +112,15 @@ public final class Conditions {
 
     private void checkEtcdExits() {
         DataDirectory data = observation.dataDirectory();
+        // A removed member exits, too, and its node then joins again.
+        boolean removed = ClusterFinder.find(observation)
+                .withQuorum()
+                .flatMap(view ->
+                        data.identity().filter(own -> view.find(own.member()).isEmpty()))
+                .isPresent();
         data.examination()
                 .etcdError()
-                .filter(error -> data.flaw().isEmpty() && !(observation.ownEtcd() instanceof Serving))
+                .filter(error -> !removed && data.flaw().isEmpty() && !(observation.ownEtcd() instanceof Serving))
                 .ifPresent(error -> add(
                         Kind.ETCD_EXITS,
                         "etcd on this node exits with the error \"" + error

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy;
+import io.etcdaws.rules.doctor.Conditions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,15 @@ class RebuildingTest {
 
         assertEquals(Optional.empty(), Rebuilding.decide(seen, off));
         assertEquals("etcdctl member remove 3", condition(seen, off).fix());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c voter not-serving, true", "c not-serving, false", "c voter, false"})
+    void theErrorOfEtcdIsReportedIfItsMemberShouldRun(String own, boolean reported) {
+        Scene scene = scene("", "a leader; b voter; " + own);
+        Observation seen = scene.observation().with(new Examination(Optional.empty(), Optional.of("in use"), 0, 0));
+
+        assertEquals(reported, Conditions.of(seen, scene.policy()).toString().contains("the error \"in use\""));
     }
 
     @Test
