@@ -1,5 +1,7 @@
 package io.etcdaws.changes;
 
+import io.etcdaws.etcd.KeyChange;
+
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.Moment;
@@ -27,6 +29,9 @@ final class ChangeFetch implements AutoCloseable {
     /** Most files are small, so the time goes into waiting for the store. */
     private static final int AT_ONCE = 4;
 
+    /** The directory may be on etcd's disk. */
+    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+
     private record Download(ChangeFile file, Future<Path> copy) {}
 
     private final ChangeFiles files;
@@ -39,6 +44,7 @@ final class ChangeFetch implements AutoCloseable {
     private final List<FetchedChanges.Copy> copies = new ArrayList<>();
 
     private long requested;
+    private long bytes;
     private Reach reach;
     private Optional<FetchedChanges.Stop> stop = Optional.empty();
 
@@ -60,9 +66,7 @@ final class ChangeFetch implements AutoCloseable {
                 List.copyOf(copies),
                 after,
                 reach.revision,
-                reach.at,
-                reach.hash,
-                reach.isComplete() ? Optional.empty() : stop);
+                reach.at, bytes, reach.hash, reach.isComplete() ? Optional.empty() : stop);
     }
 
     private boolean visit(ChangeFile file) throws IOException {
@@ -84,6 +88,9 @@ final class ChangeFetch implements AutoCloseable {
     }
 
     private Path download(ChangeFile file) throws IOException {
+        if (Files.getFileStore(directory).getUsableSpace() < SPARE_BYTES) {
+            throw new IOException("the disk of " + directory + " is almost full");
+        }
         Path copy = directory.resolve(file.toString());
         try (InputStream content = files.open(file)) {
             Files.copy(content, copy, StandardCopyOption.REPLACE_EXISTING);
@@ -185,6 +192,11 @@ final class ChangeFetch implements AutoCloseable {
                     at = Optional.of(seenAt);
                 }
             }
+        }
+
+        @Override
+        public void changed(KeyChange change) {
+            bytes += change.key().size() + change.value().size();
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  * @param after the revision before the first change
  * @param revision of the last change; {@code after} if there is none
  * @param at when that was seen
+ * @param bytes about as many as their keys and values have
  * @param hash the last one that was recorded for one of these revisions
  * @param stop why they end before the moment that was asked for, although later ones were made
  */
@@ -29,6 +30,7 @@ public record FetchedChanges(
         long after,
         long revision,
         Optional<Instant> at,
+        long bytes,
         Optional<RecordedHash> hash,
         Optional<Stop> stop) {
 
@@ -53,6 +55,16 @@ public record FetchedChanges(
         try (ChangeFetch fetch = new ChangeFetch(files, after, until, horizon, directory)) {
             return fetch.run();
         }
+    }
+
+    /** The same changes, with a hash from elsewhere for one of their revisions. */
+    public FetchedChanges provenBy(RecordedHash other) {
+        return new FetchedChanges(cluster, copies, after, revision, at, bytes, Optional.of(other), stop);
+    }
+
+    /** Whether the store had changes that continue the revision, even if they are all after the moment. */
+    public boolean wereRecorded() {
+        return !copies.isEmpty();
     }
 
     /** Passes on each revision after this one once, in their order. */

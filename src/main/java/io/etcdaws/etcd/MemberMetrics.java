@@ -50,6 +50,10 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return values.getOrDefault("etcd_server_proposals_applied_total", 0.0).longValue();
     }
 
+    public long revision() {
+        return values.getOrDefault("etcd_debugging_mvcc_current_revision", 0.0).longValue();
+    }
+
     public boolean hasLeader() {
         return values.getOrDefault("etcd_server_has_leader", 0.0) == 1;
     }

@@ -66,7 +66,7 @@ public record EtcdTool(Path program) {
      * @param revisionsAhead by how much the revision is raised
      */
     void restore(Path snapshot, Path target, NewMember member, long revisionsAhead) throws IOException {
-        List<String> command = command(snapshot, target, member);
+        List<String> command = command(snapshot, target, member, "");
         command.add("--skip-hash-check");
         if (raisesRevisions()) {
             command.addAll(List.of("--bump-revision=" + revisionsAhead, "--mark-compacted"));
@@ -81,17 +81,24 @@ public record EtcdTool(Path program) {
 
     /** Restores a snapshot for inspection, without changing its revisions. */
     void restoreToCompare(Path snapshot, Path target, NewMember member) throws IOException {
-        run(command(snapshot, target, member));
+        run(command(snapshot, target, member, ""));
     }
 
-    private static List<String> command(Path snapshot, Path target, NewMember member) {
+    /** Restores a snapshot as one of two members. Nothing can listen on the port of the other. */
+    void restoreWithoutQuorum(Path snapshot, Path target) throws IOException {
+        List<String> command = command(snapshot, target, new NewMember("scratch", "http://127.0.0.1:2380", "scratch"), ",absent=http://127.0.0.1:0");
+        command.add("--skip-hash-check");
+        run(command);
+    }
+
+    private static List<String> command(Path snapshot, Path target, NewMember member, String otherMembers) {
         return new ArrayList<>(List.of(
                 "snapshot",
                 "restore",
                 snapshot.toString(),
                 "--data-dir=" + target,
                 "--name=" + member.name(),
-                "--initial-cluster=" + member.name() + "=" + member.peerUrl(),
+                "--initial-cluster=" + member.name() + "=" + member.peerUrl() + otherMembers,
                 "--initial-advertise-peer-urls=" + member.peerUrl(),
                 "--initial-cluster-token=" + member.token()));
     }

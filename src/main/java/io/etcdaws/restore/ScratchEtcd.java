@@ -21,7 +21,6 @@ import java.util.function.Function;
 /** Starts the installed etcd with a restored data directory, where only this machine can reach it. That changes the directory. */
 public record ScratchEtcd(HttpEtcdClient client) {
     private static final Duration TIME_TO_START = Duration.ofMinutes(5);
-    private static final Duration POLL = Duration.ofMillis(50);
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     /** The etcd of this node must not be killed for lack of memory. */
@@ -56,50 +55,9 @@ public record ScratchEtcd(HttpEtcdClient client) {
     }
 
     private <T> T whileServing(Path data, Function<Endpoint, T> question) throws IOException, Skipped {
-        Endpoint etcd = new Endpoint(Address.parse("127.0.0.1"), freeUrl(), freeUrl());
-        Path log = data.resolveSibling("log");
-        Process process = start(etcd, data, log);
-        try {
-            awaitServing(process, etcd, log);
-            return question.apply(etcd);
-        } finally {
-            process.destroyForcibly().onExit().join();
-        }
-    }
-
-    private static String freeUrl() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "http://127.0.0.1:" + socket.getLocalPort();
-        }
-    }
-
-    private Process start(Endpoint etcd, Path data, Path log) throws IOException, Skipped {
-        Path program = EtcdTool.findProgram("etcd")
-                .orElseThrow(() -> new Skipped("etcd is neither on the PATH nor in /usr/local/bin"));
-        return EtcdTool.process(List.of(
-                        program.toString(),
-                        "--name=scratch",
-                        "--data-dir=" + data,
-                        "--listen-client-urls=" + etcd.clientUrl(),
-                        "--advertise-client-urls=" + etcd.clientUrl(),
-                        "--listen-peer-urls=" + etcd.peerUrl(),
-                        "--initial-advertise-peer-urls=" + etcd.peerUrl(),
-                        "--initial-cluster=scratch=" + etcd.peerUrl(),
-                        "--heartbeat-interval=20",
-                        "--election-timeout=200",
-                        "--logger=zap"))
-                .redirectOutput(log.toFile())
-                .start();
-    }
-
-    private void awaitServing(Process process, Endpoint etcd, Path log) throws IOException {
-        Instant end = Instant.now().plus(TIME_TO_START);
-        while (!serves(etcd)) {
-            if (!process.isAlive() || Instant.now().isAfter(end)) {
-                String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
-                throw new IOException("etcd does not start with the restored data: " + ToolOutput.reason(output));
-            }
-            pause();
+        try (ScratchProcess etcd = ScratchProcess.start(ScratchProcess.installedEtcd(), data)) {
+            etcd.await(() -> serves(etcd.endpoint()), TIME_TO_START, "etcd does not start with the restored data");
+            return question.apply(etcd.endpoint());
         }
     }
 
@@ -109,14 +67,5 @@ public record ScratchEtcd(HttpEtcdClient client) {
                 .handle((metrics, failure) -> failure == null && metrics.hasLeader())
                 .toCompletableFuture()
                 .join();
-    }
-
-    private static void pause() throws IOException {
-        try {
-            Thread.sleep(POLL.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
     }
 }

@@ -1,0 +1,130 @@
+package io.etcdaws.changes;
+
+import org.apache.pekko.util.ByteString;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.HashSet;
+import java.io.IOException;
+import java.time.Instant;
+import io.etcdaws.etcd.KeyChange;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.nio.file.Path;
+import io.etcdaws.etcd.ProtobufReader;
+import io.etcdaws.etcd.ProtobufWriter;
+import java.util.Set;
+
+/**
+ * Turns recorded changes into requests in etcd's write-ahead log: one transaction for each revision. etcd then gives every key the revision
+ * and version that it had. Unlike its API, the log has no limit on the size of a transaction.
+ */
+public final class ReplayLog implements ChangeListener, Closeable {
+    /** For a lease that had ended before the recorder could ask for its time to live. */
+    public static final Duration UNKNOWN_LEASE = Duration.ofMinutes(1);
+
+    private static final int TRANSACTION = 6;
+    private static final int COMPACTION = 7;
+    private static final int LEASE_GRANT = 8;
+    private static final int ALARM = 10;
+    private static final int HEADER = 100;
+    private static final int DEACTIVATE = 2;
+
+    /** With authentication, etcd checks each request as it applies it. This user then exists, and may do all. */
+    private static final ByteString ROOT = ByteString.fromString("root");
+
+    /** Beyond that a lease may be granted again, which etcd ignores. */
+    private static final int MOST_LEASES = 50_000;
+
+    private final LogAppender log;
+    private final Overflow.Limits limits;
+    private final Set<Long> granted = new HashSet<>();
+    private Overflow operations;
+    private long operationBytes;
+
+    /** Continues the log of a data directory that was just restored. */
+    public ReplayLog(Path dataDirectory) throws IOException {
+        this.log = new LogAppender(dataDirectory.resolve("member/wal/0000000000000000-0000000000000000.wal"));
+        this.limits = new Overflow.Limits(1024 * 1024, dataDirectory, Long.MAX_VALUE, 0);
+        this.operations = new Overflow(limits);
+    }
+
+    /**
+     * Ends an alarm, under which etcd would refuse the writes.
+     *
+     * @param alarm the member and the kind, as the database stores them
+     */
+    public void endAlarm(ProtobufReader alarm) throws IOException {
+        ProtobufWriter request = new ProtobufWriter().number(1, DEACTIVATE);
+        while (alarm.next()) {
+            request.number(alarm.field() + 1, alarm.number());
+        }
+        append(ALARM, request);
+    }
+
+    @Override
+    public void revisionBegins(long revision, Instant at) throws IOException {
+        endRevision();
+    }
+
+    @Override
+    public void lease(long id, OptionalLong seconds) throws IOException {
+        if (granted.size() == MOST_LEASES) {
+            granted.clear();
+        }
+        if (granted.add(id)) {
+            append(LEASE_GRANT, new ProtobufWriter().number(1, seconds.orElse(UNKNOWN_LEASE.toSeconds())).number(2, id));
+        }
+    }
+
+    @Override
+    public void changed(KeyChange change) throws IOException {
+        ProtobufWriter fields = new ProtobufWriter().bytes(1, change.key());
+        byte[] value = change.value().toArrayUnsafe();
+        if (!change.isDeletion()) {
+            fields.number(3, change.lease()).begin(2, value.length);
+        }
+        ProtobufWriter operation = new ProtobufWriter().begin(change.isDeletion() ? 3 : 2, (long) fields.size() + value.length).then(fields);
+        ProtobufWriter onSuccess = new ProtobufWriter().begin(2, (long) operation.size() + value.length).then(operation);
+        operations.write(onSuccess.toBytes());
+        operations.write(value);
+        operationBytes += onSuccess.size() + value.length;
+    }
+
+    private void endRevision() throws IOException {
+        if (operationBytes > 0) {
+            log.append(request().begin(TRANSACTION, operationBytes), operationBytes, operations::copyTo);
+            operations.discard();
+            operations = new Overflow(limits);
+            operationBytes = 0;
+        }
+    }
+
+    /**
+     * Ends the log, and returns the index of its last entry.
+     *
+     * @param hash etcd compacts as far as the member had when it computed this
+     */
+    public long finish(Optional<RecordedHash> hash) throws IOException {
+        endRevision();
+        if (hash.isPresent() && hash.get().compacted() > 0) {
+            append(COMPACTION, new ProtobufWriter().number(1, hash.get().compacted()));
+        }
+        log.commit();
+        return log.index();
+    }
+
+    private void append(int kind, ProtobufWriter content) throws IOException {
+        log.append(request().message(kind, content), 0, nothing -> {});
+    }
+
+    /** etcd refuses a request that is older than the last change of its users. */
+    private ProtobufWriter request() {
+        return new ProtobufWriter().message(HEADER, new ProtobufWriter().number(1, log.index() + 1).bytes(2, ROOT).number(3, Long.MAX_VALUE));
+    }
+
+    @Override
+    public void close() throws IOException {
+        operations.discard();
+        log.close();
+    }
+}
