@@ -1,7 +1,6 @@
 package io.etcdaws.changes;
 
 import io.etcdaws.etcd.KeyChange;
-
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.Moment;
@@ -66,7 +65,10 @@ final class ChangeFetch implements AutoCloseable {
                 List.copyOf(copies),
                 after,
                 reach.revision,
-                reach.at, bytes, reach.hash, reach.isComplete() ? Optional.empty() : stop);
+                reach.at,
+                bytes,
+                reach.hash,
+                reach.isComplete() ? Optional.empty() : stop);
     }
 
     private boolean visit(ChangeFile file) throws IOException {

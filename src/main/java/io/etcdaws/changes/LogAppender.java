@@ -1,23 +1,23 @@
 package io.etcdaws.changes;
 
+import io.etcdaws.etcd.ProtobufReader;
+import io.etcdaws.etcd.ProtobufWriter;
+import io.etcdaws.snapshot.ChangeFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
-import io.etcdaws.snapshot.ChangeFiles;
-import java.nio.channels.Channels;
-import java.util.zip.CheckedOutputStream;
 import java.io.Closeable;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import io.etcdaws.etcd.ProtobufReader;
-import io.etcdaws.etcd.ProtobufWriter;
 import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * Appends committed entries to the write-ahead log that {@code etcdutl snapshot restore} leaves. The format is the same from etcd 3.4 to 3.7.
@@ -57,7 +57,9 @@ final class LogAppender implements Closeable {
 
     private static long readLength(InputStream in) throws IOException {
         byte[] frame = in.readNBytes(Long.BYTES);
-        return frame.length < Long.BYTES ? 0 : ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).getLong() & LENGTH_BITS;
+        return frame.length < Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).getLong() & LENGTH_BITS;
     }
 
     private void readRecord(ProtobufReader record) throws IOException {
@@ -77,7 +79,11 @@ final class LogAppender implements Closeable {
 
     /** Appends an entry with a request that begins with {@code head}, and goes on with so many bytes of {@code rest}. */
     void append(ProtobufWriter head, long restBytes, ChangeFiles.Content rest) throws IOException {
-        ProtobufWriter entry = new ProtobufWriter().number(2, TERM).number(3, ++index).begin(4, head.size() + restBytes).then(head);
+        ProtobufWriter entry = new ProtobufWriter()
+                .number(2, TERM)
+                .number(3, ++index)
+                .begin(4, head.size() + restBytes)
+                .then(head);
         write(ENTRY, entry.toBytes(), restBytes, rest);
     }
 
@@ -89,11 +95,17 @@ final class LogAppender implements Closeable {
     private void write(int type, byte[] head, long restBytes, ChangeFiles.Content rest) throws IOException {
         checksum.update(head);
         rest.writeTo(checksummed);
-        ProtobufWriter record = new ProtobufWriter().number(1, type).number(2, checksum.getValue()).begin(3, head.length + restBytes);
+        ProtobufWriter record = new ProtobufWriter()
+                .number(1, type)
+                .number(2, checksum.getValue())
+                .begin(3, head.length + restBytes);
         long length = record.size() + head.length + restBytes;
         int padding = padding(length);
         long frame = padding == 0 ? length : length | ((0x80L + padding) << 56);
-        out.write(ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(frame).array());
+        out.write(ByteBuffer.allocate(Long.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(frame)
+                .array());
         out.write(record.toBytes());
         out.write(head);
         rest.writeTo(out);

@@ -113,12 +113,12 @@ final class Recording implements Closeable {
     private void readAfter(long after) {
         try {
             while (end.isEmpty()) {
-                boolean complete = watch.read(change -> {
+                watch.read(change -> {
                     if (change.revision() > after) {
                         add(change);
                     }
                 });
-                if (complete && lock.isHeldByCurrentThread()) {
+                if (lock.isHeldByCurrentThread()) {
                     endRevision();
                 }
             }

@@ -1,18 +1,18 @@
 package io.etcdaws.changes;
 
-import org.apache.pekko.util.ByteString;
-import java.io.Closeable;
-import java.time.Duration;
-import java.util.HashSet;
-import java.io.IOException;
-import java.time.Instant;
 import io.etcdaws.etcd.KeyChange;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.nio.file.Path;
 import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.etcd.ProtobufWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Turns recorded changes into requests in etcd's write-ahead log: one transaction for each revision. etcd then gives every key the revision
@@ -72,7 +72,11 @@ public final class ReplayLog implements ChangeListener, Closeable {
             granted.clear();
         }
         if (granted.add(id)) {
-            append(LEASE_GRANT, new ProtobufWriter().number(1, seconds.orElse(UNKNOWN_LEASE.toSeconds())).number(2, id));
+            append(
+                    LEASE_GRANT,
+                    new ProtobufWriter()
+                            .number(1, seconds.orElse(UNKNOWN_LEASE.toSeconds()))
+                            .number(2, id));
         }
     }
 
@@ -83,8 +87,12 @@ public final class ReplayLog implements ChangeListener, Closeable {
         if (!change.isDeletion()) {
             fields.number(3, change.lease()).begin(2, value.length);
         }
-        ProtobufWriter operation = new ProtobufWriter().begin(change.isDeletion() ? 3 : 2, (long) fields.size() + value.length).then(fields);
-        ProtobufWriter onSuccess = new ProtobufWriter().begin(2, (long) operation.size() + value.length).then(operation);
+        ProtobufWriter operation = new ProtobufWriter()
+                .begin(change.isDeletion() ? 3 : 2, (long) fields.size() + value.length)
+                .then(fields);
+        ProtobufWriter onSuccess = new ProtobufWriter()
+                .begin(2, (long) operation.size() + value.length)
+                .then(operation);
         operations.write(onSuccess.toBytes());
         operations.write(value);
         operationBytes += onSuccess.size() + value.length;
@@ -119,7 +127,13 @@ public final class ReplayLog implements ChangeListener, Closeable {
 
     /** etcd refuses a request that is older than the last change of its users. */
     private ProtobufWriter request() {
-        return new ProtobufWriter().message(HEADER, new ProtobufWriter().number(1, log.index() + 1).bytes(2, ROOT).number(3, Long.MAX_VALUE));
+        return new ProtobufWriter()
+                .message(
+                        HEADER,
+                        new ProtobufWriter()
+                                .number(1, log.index() + 1)
+                                .bytes(2, ROOT)
+                                .number(3, Long.MAX_VALUE));
     }
 
     @Override

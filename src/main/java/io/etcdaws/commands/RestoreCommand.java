@@ -21,6 +21,7 @@ import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Restore;
 import io.etcdaws.restore.RestorePlan;
 import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.backup.Moment;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -34,10 +35,13 @@ final class RestoreCommand implements Change<RestorePlan> {
             "--at",
             "TIME",
             TypedTime::parse,
-            "With latest: go back to the last snapshot before this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
+            "With latest: go back to the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
 
-    private static final Option<Boolean> REPLACE =
-            Option.flag("--replace", "Replace a cluster that serves. Everything written after the snapshot is lost.");
+    private static final Option<Long> REVISION =
+            Option.of("--revision", "N", UndoCommand::revision, "With latest: go back to the state at this revision.");
+
+    private static final Option<Boolean> REPLACE = Option.flag(
+            "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.");
 
     private static final Option<Boolean> ACCEPT_LOSS = Option.flag(
             DataChoice.ACCEPT_LOSS,
@@ -53,11 +57,12 @@ final class RestoreCommand implements Change<RestorePlan> {
                                 + " themselves. Data that is replaced is set aside, never deleted.")
                 .withArgument(
                         "latest|ID|FILE|URL|-",
-                        "latest: the newest data in the store or on any node. Otherwise a snapshot's id, as listed; an instance's id, for"
+                        "latest: the newest data on any node, or the newest snapshot with the changes after it. Otherwise a snapshot's id, as listed; an instance's id, for"
                                 + " the data of its etcd; a file, also compressed; an s3:// or file:// URL of a file or of another"
                                 + " group's snapshots; or - for standard input.")
                 .withOptions(
                         AT,
+                        REVISION,
                         REPLACE,
                         ACCEPT_LOSS,
                         YES,
@@ -68,6 +73,9 @@ final class RestoreCommand implements Change<RestorePlan> {
                         "snapshot restore latest --dry-run",
                         "Show which data would be restored, and what would be lost.")
                 .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.")
+                .withExample(
+                        "snapshot restore latest --at '10 minutes ago' --replace",
+                        "Take the whole cluster back in time.")
                 .withExample(
                         "snapshot restore s3://my-bucket/etcd/production --replace", "Copy the data of another group.");
     }
@@ -104,16 +112,19 @@ final class RestoreCommand implements Change<RestorePlan> {
             throw new Misuse("cannot restore from '" + source
                     + "', which is neither s3://bucket/path nor file:///path. Download the file first");
         }
-        if (invocation.has(AT) && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
-            throw new Misuse("--at only works with latest, because '" + source + "' already names the data");
+        Moment until = moment(invocation);
+        if (!until.isLatest() && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
+            throw new Misuse((invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '"
+                    + source + "' already names the data");
         }
         Settings settings = session.settings();
         Restore.Request request = new Restore.Request(
                 source,
                 location,
-                invocation.value(AT).map(TypedTime::instant),
+                until,
                 invocation.has(REPLACE),
                 invocation.has(ACCEPT_LOSS),
+                invocation.has(YES),
                 settings.reconcile().timeout());
         Restore.Target target = target(settings);
         return new Restore(
@@ -121,6 +132,17 @@ final class RestoreCommand implements Change<RestorePlan> {
                 EtcdTool.find(),
                 target,
                 request);
+    }
+
+    private static Moment moment(Invocation invocation) throws Misuse {
+        if (invocation.has(AT) && invocation.has(REVISION)) {
+            throw new Misuse("give either --at or --revision");
+        }
+        return invocation
+                .value(AT)
+                .map(time -> Moment.at(time.instant()))
+                .or(() -> invocation.value(REVISION).map(Moment::atRevision))
+                .orElse(Moment.LATEST);
     }
 
     private static Restore.Target target(Settings settings) throws CommandFailed {

@@ -12,7 +12,9 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Transition;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Progress;
+import io.etcdaws.restore.Replay;
 import io.etcdaws.restore.ScratchEtcd;
 import io.etcdaws.restore.Site;
 import io.etcdaws.snapshot.Drill;
@@ -119,6 +121,15 @@ record RestoreSite(Session session, HttpEtcdClient client, boolean confirmed) im
     @Override
     public void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped {
         new ScratchEtcd(client).serve(dataDirectory);
+    }
+
+    @Override
+    public Replay replay(EtcdTool tool) throws IOException {
+        try {
+            return Replay.withInstalledEtcd(tool, client);
+        } catch (Drill.Skipped e) {
+            throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
+        }
     }
 
     @Override

@@ -71,7 +71,7 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
                         "Take back what happened to one key from revision 4711 on.");
     }
 
-    private static long revision(String text) {
+    static long revision(String text) {
         if (!text.matches("[1-9][0-9]{0,17}")) {
             throw new IllegalArgumentException("'" + text + "' is not a revision, which is a number from 1");
         }

@@ -97,8 +97,8 @@ public final class GrpcKeySpace implements KeySpace {
     public void readChanges(long first, long last, Watch.Listener listener) throws IOException {
         AtomicLong reached = new AtomicLong();
         try (Watch watch = new HttpChangeSource(client, member).watch(cluster, first)) {
-            for (boolean complete = false; !complete || reached.get() < last; ) {
-                complete = watch.read(change -> {
+            while (reached.get() < last) {
+                watch.read(change -> {
                     reached.set(change.revision());
                     if (change.revision() <= last) {
                         listener.changed(change);

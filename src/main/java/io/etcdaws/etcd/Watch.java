@@ -47,26 +47,18 @@ public final class Watch implements Closeable {
     }
 
     static CompletionStage<Watch> start(V3Api api, ClusterId cluster, long revision, Optional<String> token) {
-        // Without fragments, one answer can have a thousand revisions.
-        ProtobufWriter create = new ProtobufWriter()
-                .bytes(1, ALL)
-                .bytes(2, ALL)
-                .number(3, revision)
-                .number(8, 1);
+        // No fragments: etcd needs minutes of CPU time to cut a million deletions into them. An answer is read as a
+        // stream instead.
+        ProtobufWriter create = new ProtobufWriter().bytes(1, ALL).bytes(2, ALL).number(3, revision);
         return new GrpcCall(api.conversation().connections(), api.baseUrl(), "Watch/Watch", LONGEST_SILENCE)
                 .start(new ProtobufWriter().message(1, create), token, ClientTransport.TCP())
                 .thenApply(answers -> new Watch(answers, cluster));
     }
 
-    /**
-     * Waits for etcd's next answer, and passes its changes on.
-     *
-     * @return whether the last revision is complete. Otherwise the next answer continues it
-     */
-    public boolean read(Listener listener) throws IOException {
+    /** Waits for etcd's next answer, which has whole revisions, and passes its changes on. */
+    public void read(Listener listener) throws IOException {
         answers.readByte();
         ProtobufReader answer = new ProtobufReader(answers, Integer.toUnsignedLong(answers.readInt()));
-        boolean fragment = false;
         Optional<String> cancelled = Optional.empty();
         while (answer.next()) {
             switch (answer.field()) {
@@ -74,7 +66,6 @@ public final class Watch implements Closeable {
                 case 4 -> cancelled = Optional.of("it gave no reason");
                 case 5 -> throw new Compacted(answer.number());
                 case 6 -> cancelled = Optional.of(answer.bytes().utf8String());
-                case 7 -> fragment = true;
                 case 11 -> readEvent(answer.message(), listener);
                 default -> {}
             }
@@ -83,7 +74,6 @@ public final class Watch implements Closeable {
             throw Refusals.of(new HttpReply(
                     "etcd has ended the watch", 200, Optional.empty(), Optional.empty(), cancelled.get()));
         }
-        return !fragment;
     }
 
     private void requireCluster(ProtobufReader header) throws IOException {

@@ -86,7 +86,11 @@ public record EtcdTool(Path program) {
 
     /** Restores a snapshot as one of two members. Nothing can listen on the port of the other. */
     void restoreWithoutQuorum(Path snapshot, Path target) throws IOException {
-        List<String> command = command(snapshot, target, new NewMember("scratch", "http://127.0.0.1:2380", "scratch"), ",absent=http://127.0.0.1:0");
+        List<String> command = command(
+                snapshot,
+                target,
+                new NewMember("scratch", "http://127.0.0.1:2380", "scratch"),
+                ",absent=http://127.0.0.1:0");
         command.add("--skip-hash-check");
         run(command);
     }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * Restores a snapshot in a scratch directory, starts etcd with it on the loopback interface, and compares its keys with those of
- * the other members. Leaves nothing behind.
+ * the other members. It then replays recorded changes. Leaves nothing behind.
  *
  * @param endpoint where the member at an address is asked
  */
@@ -29,7 +29,7 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
     /** On a disk, unlike {@code /tmp}, which may be in memory. */
     private static final Path SCRATCH = Path.of("/var/tmp");
 
-    private static final long SPARE_BYTES = 256L * 1024 * 1024;
+    static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     @Override
     public String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
@@ -45,7 +45,11 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             }
             KeysHash restored = restore(file, directory, snapshot.revision());
             String took = Describe.duration(Duration.between(start, Instant.now()));
-            return live.confirm(restored, "snapshot " + snapshot.id() + " was restored in " + took);
+            String report = live.confirm(restored, "snapshot " + snapshot.id() + " was restored in " + took);
+            Files.delete(file);
+            RestoredData.delete(directory.resolve("data"));
+            ReplayDrill changes = new ReplayDrill(Replay.withInstalledEtcd(tool(), client), snapshots, directory);
+            return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
         } finally {
             RestoredData.delete(directory);
         }

@@ -6,6 +6,7 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.KnownData;
+import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -20,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the data that a URL names: a file, a snapshot's id below its group, a group, or a location that holds one group. */
-record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> until) {
+record OtherLocation(Site site, Workspace workspace, Observation seen, URI url, Moment until) {
     private static final String DATA = ".db.gz";
 
     Source find() throws IOException, CommandFailed {
@@ -48,8 +49,9 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
     }
 
     private Source file(SnapshotStore store, String name) throws CommandFailed {
-        if (until.isPresent()) {
-            throw new CommandFailed(ExitCode.CONFIGURATION, "--at cannot be used, because " + url + " is one snapshot");
+        if (!until.isLatest()) {
+            throw new CommandFailed(
+                    ExitCode.CONFIGURATION, "--at and --revision cannot be used, because " + url + " is one snapshot");
         }
         return Source.file(url.toString(), seen.now(), () -> store.open(name));
     }
@@ -68,7 +70,10 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
         return latest.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,
                 "there is no snapshot at " + url
-                        + until.map(time -> " from before " + time).orElse("")
+                        + (until.isLatest()
+                                ? ""
+                                : " from before "
+                                        + until.time().map(Instant::toString).orElse("that revision"))
                         + ". Name a file, or the snapshot.location of the other group followed by /GROUP"));
     }
 
@@ -86,14 +91,21 @@ record OtherLocation(Site site, Observation seen, URI url, Optional<Instant> unt
                     "found no snapshot to restore at " + url + ", because etcd-aws "
                             + known.whyIncomplete().get());
         }
-        Optional<String> doubt = latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until, Optional.empty())
-                .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), it.candidate(), until)));
+        Optional<String> doubt =
+                latest.flatMap(it -> known.whyHiddenMayBeLater(it.candidate(), until.time(), Optional.empty())
+                        .or(() -> DataChoice.suspectOfAnotherGroup(known.candidates(), it.candidate(), until)));
         if (doubt.isPresent()) {
             String older =
                     Shell.quote(snapshots + latest.orElseThrow().candidate().name());
             throw new CommandFailed(
                     ExitCode.REFUSED, doubt.get() + ". To restore older data, run: etcd-aws snapshot restore " + older);
         }
-        return latest.map(it -> new Source(it.candidate().ofGroup(group), it.size(), it.etcdVersion(), it.opener()));
+        if (latest.isEmpty()) {
+            return latest;
+        }
+        Source source = new RecordedChanges(site, workspace, snapshots, stored.readable(), until)
+                .addTo(latest.get().candidate())
+                .orElse(latest.get());
+        return Optional.of(source.as(source.candidate().ofGroup(group)));
     }
 }

@@ -13,6 +13,7 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.backup.KnownData;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Restoring;
 import io.etcdaws.snapshot.DamagedSnapshot;
@@ -38,16 +39,27 @@ record Planner(
         boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
         DataChoice.Wish wish = new DataChoice.Wish(
                 !request.isLatest(), request.until(), goesBack, request.replace(), request.acceptsLoss());
+        Optional<Source> replayed = survey.addChanges(new DataChoice(wish, survey.known(), seen));
         DataChoice choice = new DataChoice(wish, survey.known(), seen);
         Source source = request.isLatest() ? latest(choice, survey) : named(survey, seen);
+        ReplayPlan replay = new ReplayPlan(choice, request);
+        Optional<RecordedChanges.After> changes = replayed.orElse(source).changes();
+        if (changes.isEmpty() && request.until().revision().isPresent()) {
+            refuse(choice.known().whyIncomplete().map(why -> "etcd-aws " + why + ". Nothing was changed"));
+        }
+        List<String> earlyEnd =
+                changes.isEmpty() ? List.of() : replay.check(changes.get().fetched());
         refuse(choice.objection(source.candidate()));
         refuse(oldMembersOutside(source.candidate(), choice)
                 .map(it -> it.reason().why() + "; " + it.fix()));
         Preparation.Prepared prepared = prepare(source, choice);
-        List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data(), prepared.finding()));
+        List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
+        lines.addAll(prepared.findings());
+        lines.addAll(earlyEnd);
         lines.addAll(survey.damaged());
         lines.addAll(notes(prepared.data()));
         lines.addAll(choice.warnings(prepared.data()));
+        survey.lastChangesAfter(prepared.data()).ifPresent(last -> lines.add(replay.lost(prepared.data(), last)));
         return new RestorePlan.Begin(prepared.data(), prepared.directory(), choice, lines);
     }
 
@@ -82,7 +94,7 @@ record Planner(
         throw new CommandFailed(
                 ExitCode.CONFIGURATION,
                 "there is no data to restore: "
-                        + (choice.wish().goesBack() || request.until().isPresent() ? "" : "no node has any, and ")
+                        + (choice.wish().goesBack() || !request.until().isLatest() ? "" : "no node has any, and ")
                         + store + damaged);
     }
 
@@ -92,7 +104,7 @@ record Planner(
             return Source.file("standard input", seen.now(), site::standardInput);
         }
         if (request.location().isPresent()) {
-            return new OtherLocation(site, seen, request.location().get(), request.until()).find();
+            return new OtherLocation(site, workspace, seen, request.location().get(), request.until()).find();
         }
         Optional<Source> found = survey.find(name);
         if (found.isPresent()) {
@@ -162,19 +174,23 @@ record Planner(
     /** If the data cannot be used, the failure offers the next best. */
     private Preparation.Prepared prepare(Source source, DataChoice choice) throws CommandFailed {
         try {
-            return new Preparation(site, tool, workspace, policy)
+            return new Preparation(site, tool, workspace, policy, request)
                     .prepare(
                             source,
                             choice.known().highestRevision(),
                             choice.seen().self());
         } catch (IOException e) {
-            String offer = choice.nextAfter(source.candidate())
+            Candidate snapshot =
+                    source.changes().map(RecordedChanges.After::snapshot).orElse(source.candidate());
+            KnownData others = e instanceof DamagedSnapshot ? choice.known().without(snapshot) : choice.known();
+            String offer = new DataChoice(choice.wish(), others, choice.seen())
+                    .nextAfter(source.candidate())
                     .map(next -> ". To restore " + next + " instead, run: " + choice.commandFor(next))
                     .orElse("");
             if (request.location().isPresent()
                     && source.candidate().version().cluster().isPresent()) {
                 offer = ". To restore the snapshot before it, add --at "
-                        + source.candidate().version().at().minusSeconds(1);
+                        + snapshot.version().at().minusSeconds(1);
             }
             boolean wrongInput = source.candidate().kind() == Candidate.Kind.GIVEN
                     && (e instanceof DamagedSnapshot || e instanceof SnapshotFile.Refused);

@@ -1,10 +1,12 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.changes.FetchedChanges;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.RestoredRevision;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.Drill;
@@ -14,23 +16,29 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
-record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy) {
+record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, Restore.Request request) {
     /**
      * A data directory that is not in place.
      *
      * @param data what it was made from
-     * @param finding whether etcd has served it, for the operator
+     * @param findings what was replayed, and whether etcd has served it, for the operator
      */
-    record Prepared(Candidate data, Path directory, String finding) {}
+    record Prepared(Candidate data, Path directory, List<String> findings) {}
+
+    /** A database with all that is to be restored. */
+    private record Database(Candidate data, Path file) {}
 
     Prepared prepare(Source source, long highestRevision, Node self) throws IOException, CommandFailed {
-        SnapshotFile file = fetch(source);
-        Candidate data = source.candidate();
-        if (data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum()) {
-            data = data.at(tool.revision(data.description(), file.path()));
-        }
+        List<String> findings = new ArrayList<>();
+        Database database = source.changes().isPresent() ? replayed(source, findings) : fetched(source);
+        Candidate data = database.data();
+        long size = Files.size(database.file());
         long revision = data.version().revision();
         // Old members would take a cluster with the same token for theirs.
         String token =
@@ -39,9 +47,61 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy)
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
         long ahead = RestoredRevision.of(Instant.now(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
-        site.progress("Making the data directory").during(() -> tool.restore(file.path(), directory, member, ahead));
-        Files.delete(file.path());
-        return new Prepared(data, directory, tryOut(directory, source, file.size()));
+        site.progress("Making the data directory")
+                .during(() -> tool.restore(database.file(), directory, member, ahead));
+        Files.delete(database.file());
+        findings.add(tryOut(directory, source, size));
+        return new Prepared(data, directory, findings);
+    }
+
+    private Database fetched(Source source) throws IOException, CommandFailed {
+        SnapshotFile file = fetch(source);
+        Candidate data = source.candidate();
+        boolean unchecked = data.kind() == Candidate.Kind.GIVEN || !file.hasChecksum();
+        return new Database(unchecked ? data.at(tool.revision(data.description(), file.path())) : data, file.path());
+    }
+
+    /** A snapshot that is damaged, or has later changes than its description says, costs nothing if the one before it leads as far. */
+    private Database replayed(Source source, List<String> findings) throws IOException, CommandFailed {
+        RecordedChanges.After changes = source.changes().orElseThrow();
+        try {
+            return replay(source, changes, findings);
+        } catch (DamagedSnapshot | TooLate e) {
+            RestoredData.delete(workspace.file("snapshot"));
+            Source earlier = changes.fromEarlierSnapshot().orElseThrow(() -> e);
+            findings.add("Beginning with an earlier snapshot and its users and roles, because " + e.getMessage());
+            return replayed(earlier, findings);
+        }
+    }
+
+    private Database replay(Source source, RecordedChanges.After after, List<String> findings)
+            throws IOException, CommandFailed {
+        FetchedChanges changes = after.fetched();
+        workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
+        Path snapshot = fetch(source.as(after.snapshot())).path();
+        Path directory = workspace.file("replay");
+        AtomicReference<Optional<Replay.Result>> replayed = new AtomicReference<>(Optional.empty());
+        site.progress("Replaying the recorded changes")
+                .during(() -> replayed.set(Optional.of(site.replay(tool).onto(snapshot, changes, directory))));
+        Replay.Result result = replayed.get().orElseThrow();
+        if (result.revision() > changes.revision() && !request.until().isLatest()) {
+            throw new TooLate(
+                    after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
+        }
+        if (result.proof() == Replay.Proof.OTHER_KEYS && !request.acceptsLoss()) {
+            throw new IOException(
+                    "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded,"
+                            + " had wrong data. To restore them anyway, add " + DataChoice.ACCEPT_LOSS);
+        }
+        findings.add(ReplayPlan.describe(result, changes));
+        return new Database(source.candidate().at(result.revision()), result.database());
+    }
+
+    /** Clients went on writing while the snapshot began. */
+    private static final class TooLate extends IOException {
+        TooLate(String message) {
+            super(message);
+        }
     }
 
     private SnapshotFile fetch(Source source) throws IOException, CommandFailed {

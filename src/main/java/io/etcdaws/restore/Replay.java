@@ -1,21 +1,20 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.snapshot.Drill;
-
-import io.etcdaws.snapshot.DamagedSnapshot;
-import io.etcdaws.snapshot.DatabaseFile;
-import java.time.Duration;
-import io.etcdaws.model.Endpoint;
-import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.changes.FetchedChanges;
-import java.nio.file.Files;
-import io.etcdaws.etcd.HttpEtcdClient;
-import java.io.IOException;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.changes.RecordedHash;
 import io.etcdaws.changes.ReplayLog;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.HttpEtcdClient;
+import io.etcdaws.etcd.ProtobufReader;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.snapshot.DamagedSnapshot;
+import io.etcdaws.snapshot.DatabaseFile;
+import io.etcdaws.snapshot.Drill;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Adds recorded changes to a snapshot: it restores the snapshot in a scratch directory, appends them to the log there, and lets etcd apply
@@ -61,14 +60,16 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
             return new Result(snapshot, from, from, Proof.NONE);
         }
         if (from < changes.after()) {
-            throw new DamagedSnapshot(snapshot.toString(), "it has revision " + from + ", but its description says " + changes.after());
+            throw new DamagedSnapshot(
+                    snapshot.toString(), "it has revision " + from + ", but its description says " + changes.after());
         }
         tool.restoreWithoutQuorum(snapshot, directory);
         Files.delete(snapshot);
         Path database = directory.resolve("member/snap/db");
         Optional<RecordedHash> hash = changes.hash().filter(it -> it.revision() >= from);
         long lastEntry;
-        try (ReplayLog log = new ReplayLog(directory); DatabaseFile file = new DatabaseFile(database)) {
+        try (ReplayLog log = new ReplayLog(directory);
+                DatabaseFile file = new DatabaseFile(database)) {
             file.visit("alarm", (alarm, nothing) -> {
                 log.endAlarm(ProtobufReader.of(alarm));
                 return true;
@@ -88,10 +89,12 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
             // etcd skips an entry that it cannot apply, without an error.
             long reached = EtcdException.await(client.metrics(etcd.endpoint())).revision();
             if (reached != revision) {
-                throw new IOException("the changes do not fit this snapshot: they lead to revision " + reached + ", and not to " + revision);
+                throw new IOException("the changes do not fit this snapshot: they lead to revision " + reached
+                        + ", and not to " + revision);
             }
             Proof proof = hash.isEmpty() ? Proof.NONE : compare(etcd.endpoint(), hash.get());
-            etcd.await(() -> hasRevision(database, revision), TIME_TO_WRITE, "etcd does not write the replayed changes");
+            etcd.await(
+                    () -> hasRevision(database, revision), TIME_TO_WRITE, "etcd does not write the replayed changes");
             return proof;
         } catch (EtcdException e) {
             throw new IOException("the etcd that replays the changes does not answer: " + e.getMessage(), e);

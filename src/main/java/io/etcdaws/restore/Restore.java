@@ -12,6 +12,7 @@ import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.rules.membership.Decision.Refuse;
 import io.etcdaws.rules.membership.Restoring;
 import io.etcdaws.rules.membership.UnknownFormat;
@@ -56,17 +57,19 @@ public final class Restore implements Closeable {
      *
      * @param source the data to restore: {@code latest}, an id, a file, a URL, or {@code -} for standard input
      * @param location the source, if it is a URL
-     * @param until the latest snapshot must not be newer than this
+     * @param until the latest data must not be later than this
      * @param replace whether a cluster that serves may be replaced
      * @param acceptsLoss whether {@code latest} may be older than data that this node cannot get
+     * @param confirmed whether the operator has agreed before seeing the plan
      * @param timeout how long the restore waits for the other nodes, and for etcd
      */
     public record Request(
             String source,
             Optional<URI> location,
-            Optional<Instant> until,
+            Moment until,
             boolean replace,
             boolean acceptsLoss,
+            boolean confirmed,
             Duration timeout) {
         public static final String LATEST = "latest";
 
@@ -76,7 +79,7 @@ public final class Restore implements Closeable {
 
         /** The data that is asked for. */
         String data() {
-            return source + until.map(time -> " --at " + time).orElse("");
+            return source + until.asOption();
         }
     }
 

@@ -3,19 +3,13 @@ package io.etcdaws.restore;
 import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
-import io.etcdaws.model.Address;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.snapshot.Drill.Skipped;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
 import java.util.function.Function;
 
 /** Starts the installed etcd with a restored data directory, where only this machine can reach it. That changes the directory. */

@@ -1,19 +1,18 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.snapshot.Drill;
-
 import io.etcdaws.model.Address;
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import java.time.Duration;
 import io.etcdaws.model.Endpoint;
-import java.nio.file.Files;
+import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.List;
-import java.nio.file.Path;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** The installed etcd with a data directory, where only this machine can reach it. Closing kills it. */
 final class ScratchProcess implements AutoCloseable {
@@ -32,7 +31,8 @@ final class ScratchProcess implements AutoCloseable {
     }
 
     static Path installedEtcd() throws Drill.Skipped {
-        return EtcdTool.findProgram("etcd").orElseThrow(() -> new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin"));
+        return EtcdTool.findProgram("etcd")
+                .orElseThrow(() -> new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin"));
     }
 
     /** An etcd that serves clients once it has a leader. */
@@ -45,7 +45,8 @@ final class ScratchProcess implements AutoCloseable {
     static ScratchProcess startToReplay(Path program, Path data) throws IOException {
         String metrics = freeUrl();
         return start(
-                program, data,
+                program,
+                data,
                 metrics,
                 List.of(
                         "--listen-client-urls=" + freeUrl(),
@@ -108,7 +109,8 @@ final class ScratchProcess implements AutoCloseable {
             if (!process.isAlive() || System.nanoTime() - start > limit.toNanos()) {
                 String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
                 boolean killed = !process.isAlive() && process.exitValue() == KILLED;
-                throw new IOException(failure + ": " + (killed ? "it was killed, probably for lack of memory" : ToolOutput.reason(output)));
+                throw new IOException(failure + ": "
+                        + (killed ? "it was killed, probably for lack of memory" : ToolOutput.reason(output)));
             }
             try {
                 Thread.sleep(POLL.toMillis());

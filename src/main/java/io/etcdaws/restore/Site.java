@@ -44,6 +44,9 @@ public interface Site {
     /** See {@link ScratchEtcd#serve}. */
     void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped;
 
+    /** Fails if etcd is not installed. */
+    Replay replay(EtcdTool tool) throws IOException;
+
     /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
     void saveReplaced(Address member, Observation observation, Path file) throws CommandFailed, IOException;
 

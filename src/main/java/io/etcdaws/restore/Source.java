@@ -19,8 +19,14 @@ import java.util.OptionalLong;
  *
  * @param size of its database, if that is known before it is read
  * @param etcdVersion of the member that it is from, if that is known
+ * @param changes those that are replayed after it is read
  */
-record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersion, Opener opener) {
+record Source(
+        Candidate candidate,
+        OptionalLong size,
+        Optional<String> etcdVersion,
+        Opener opener,
+        Optional<RecordedChanges.After> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailed;
@@ -41,7 +47,8 @@ record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersi
                 candidate,
                 OptionalLong.of(snapshot.size()),
                 Optional.of(snapshot.etcdVersion()),
-                () -> snapshots.open(snapshot));
+                () -> snapshots.open(snapshot),
+                Optional.empty());
     }
 
     private static Candidate.Kind kindOf(Snapshot snapshot) {
@@ -58,6 +65,10 @@ record Source(Candidate candidate, OptionalLong size, Optional<String> etcdVersi
     }
 
     static Source of(Candidate candidate, Opener opener) {
-        return new Source(candidate, OptionalLong.empty(), Optional.empty(), opener);
+        return new Source(candidate, OptionalLong.empty(), Optional.empty(), opener, Optional.empty());
+    }
+
+    Source as(Candidate other) {
+        return new Source(other, size, etcdVersion, opener, changes);
     }
 }

@@ -10,8 +10,11 @@ import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.Candidate.Kind;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.backup.KnownData;
+import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -33,6 +36,7 @@ final class Survey {
     private final Workspace workspace;
     private final Observation seen;
     private final List<Source> sources = new ArrayList<>();
+    private final List<Source> storedSnapshots = new ArrayList<>();
     private final Map<SnapshotId, String> unreadable = new LinkedHashMap<>();
     private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
@@ -49,6 +53,43 @@ final class Survey {
         List<Candidate> running = running(site, seen);
         addOwnData(running.stream().filter(this::isOwn).findFirst());
         running.stream().filter(it -> !isOwn(it)).forEach(member -> sources.add(streamed(member)));
+    }
+
+    /** Adds the latest snapshot with the changes that were recorded after it, if the choice needs them. */
+    Optional<Source> addChanges(DataChoice choice) {
+        Optional<Candidate> base =
+                choice.latestSnapshot().filter(it -> choice.wish().takesChanges());
+        if (base.isEmpty()) {
+            return Optional.empty();
+        }
+        RecordedChanges recorded = recorded(choice.wish().until()).orElseThrow();
+        try {
+            long last = recorded.lastAfter(base.get())
+                    .map(ChangeFile::last)
+                    .orElse(base.get().version().revision());
+            Optional<Source> replayed =
+                    choice.needsChanges(base.get(), last) ? recorded.addTo(base.get()) : Optional.empty();
+            replayed.ifPresent(it -> sources.add(0, it));
+            return replayed;
+        } catch (IOException e) {
+            gaps.add("cannot list the recorded changes (" + FileErrors.describe(e) + ")");
+            return Optional.empty();
+        }
+    }
+
+    /** The last file with recorded changes that some data of this group lacks. */
+    Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
+        Optional<RecordedChanges> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
+        try {
+            return recorded.isEmpty() ? Optional.empty() : recorded.get().lastAfter(chosen);
+        } catch (IOException e) {
+            return Optional.empty(); // It is only for a hint. addChanges reports it if the changes are wanted.
+        }
+    }
+
+    private Optional<RecordedChanges> recorded(Moment until) {
+        return site.snapshots(seen)
+                .map(snapshots -> new RecordedChanges(site, workspace, snapshots, List.copyOf(storedSnapshots), until));
     }
 
     KnownData known() {
@@ -84,6 +125,7 @@ final class Survey {
             if (snapshots.isPresent()) {
                 StoredSources stored = StoredSources.in(snapshots.get());
                 sources.addAll(stored.readable());
+                storedSnapshots.addAll(stored.readable());
                 unreadable.putAll(stored.unreadable());
                 unlisted.putAll(stored.unlisted());
             }

@@ -1,6 +1,7 @@
 package io.etcdaws.fuzz;
 
 import com.code_intelligence.jazzer.Jazzer;
+import io.etcdaws.changes.ChangeFileTarget;
 import io.etcdaws.datadir.WriteAheadLogTarget;
 import io.etcdaws.etcd.PemTarget;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class Fuzzer {
 
         private static List<FuzzTarget> targets(String parser) {
             Map<String, FuzzTarget> all = new TreeMap<>(Map.of(
+                    "changes", new ChangeFileTarget(),
                     "environment-file", new EnvironmentFileTarget(),
                     "pem", new PemTarget(),
                     "shell-words", new ShellWordsTarget(),

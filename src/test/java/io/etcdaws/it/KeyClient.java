@@ -1,19 +1,21 @@
 package io.etcdaws.it;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.TreeMap;
-import java.net.URI;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A client that makes every kind of change, and fails if etcd refuses it. */
 record KeyClient(LabNode node) {
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     JsonObject call(String path, String json) {
         HttpResponse<String> answer = send(path, json);
@@ -29,7 +31,8 @@ record KeyClient(LabNode node) {
     }
 
     static String put(String key, String value, long lease) {
-        return "{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%d\"}".formatted(EtcdGateway.encode(key), EtcdGateway.encode(value), lease);
+        return "{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%d\"}"
+                .formatted(EtcdGateway.encode(key), EtcdGateway.encode(value), lease);
     }
 
     static String range(String from, String to) {

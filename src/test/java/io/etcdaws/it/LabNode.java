@@ -96,6 +96,11 @@ final class LabNode {
         return this;
     }
 
+    LabNode without(String variable) {
+        variables.remove(variable);
+        return this;
+    }
+
     String variable(String name) {
         return Objects.requireNonNull(variables.get(name));
     }

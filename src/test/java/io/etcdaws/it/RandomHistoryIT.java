@@ -1,43 +1,44 @@
 package io.etcdaws.it;
 
-import io.etcdaws.model.Address;
-import java.util.ArrayList;
-import org.awaitility.Awaitility;
-import io.etcdaws.snapshot.ChangeFiles;
-import io.etcdaws.model.ClusterId;
-import io.etcdaws.etcd.Credentials;
-import io.etcdaws.snapshot.DatabaseFile;
-import io.etcdaws.config.Defaults;
-import io.etcdaws.snapshot.DirectoryStore;
-import java.time.Duration;
-import io.etcdaws.model.Endpoint;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.restore.EtcdTool;
-import io.etcdaws.changes.FetchedChanges;
-import java.nio.file.Files;
-import java.util.HashMap;
-import io.etcdaws.etcd.HttpEtcdClient;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Instant;
-import com.google.gson.JsonObject;
-import io.etcdaws.etcd.KeyChange;
-import java.util.List;
-import java.util.Map;
-import io.etcdaws.rules.backup.Moment;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.etcdaws.etcd.ProtobufReader;
-import java.util.Random;
-import io.etcdaws.changes.RecordedHash;
-import io.etcdaws.restore.Replay;
-import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.snapshot.Snapshot;
-import io.etcdaws.snapshot.Snapshots;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonObject;
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.changes.RecordedHash;
+import io.etcdaws.config.Defaults;
+import io.etcdaws.etcd.Credentials;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.HttpEtcdClient;
+import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.etcd.ProtobufReader;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.restore.EtcdTool;
+import io.etcdaws.restore.Replay;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.snapshot.ChangeFiles;
+import io.etcdaws.snapshot.DatabaseFile;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random histories on a real etcd, recorded by a program that is killed again and again. Any revision must come back exactly. */
 class RandomHistoryIT extends WholeProgramTest {
@@ -49,7 +50,9 @@ class RandomHistoryIT extends WholeProgramTest {
     private record State(long revision, Map<String, String> keys, RecordedHash hash) {}
 
     private final HttpEtcdClient client = new HttpEtcdClient(
-            LabGroup.SYSTEM, Defaults.ETCD.with("changeTimeout", Duration.ofMinutes(1)).build(), Credentials.none());
+            LabGroup.SYSTEM,
+            Defaults.ETCD.with("changeTimeout", Duration.ofMinutes(1)).build(),
+            Credentials.none());
     private final List<Long> leases = new ArrayList<>();
     private final Map<Long, Long> longLeases = new HashMap<>();
     private final List<State> states = new ArrayList<>();
@@ -61,7 +64,9 @@ class RandomHistoryIT extends WholeProgramTest {
         Random random = new Random(seed);
         LabGroup group = groupOf(1, version).serving();
         LabNode node = group.node(0)
-                .with("ETCD_AWS_SNAPSHOT_LOCATION", directory.resolve("store").toUri().toString())
+                .with(
+                        "ETCD_AWS_SNAPSHOT_LOCATION",
+                        directory.resolve("store").toUri().toString())
                 .with("ETCD_AWS_SNAPSHOT_INTERVAL", "30d")
                 .with("ETCD_AWS_CHANGES_INTERVAL", "1s")
                 .with("ETCD_AWS_MANAGEMENT_ADDRESS", "off");
@@ -98,7 +103,12 @@ class RandomHistoryIT extends WholeProgramTest {
                     .toList();
             if (!earlier.isEmpty()) {
                 Snapshot base = earlier.get(random.nextInt(earlier.size()));
-                assertRestores(state, base, snapshots, replay, "seed " + seed + ", from " + base.revision() + " to " + state.revision());
+                assertRestores(
+                        state,
+                        base,
+                        snapshots,
+                        replay,
+                        "seed " + seed + ", from " + base.revision() + " to " + state.revision());
             }
         }
     }
@@ -111,7 +121,8 @@ class RandomHistoryIT extends WholeProgramTest {
 
     private void saveSometimes(Snapshots snapshots, LabNode node, Random random) throws IOException {
         if (random.nextBoolean()) {
-            snapshots.saveFrom(() -> EtcdException.await(client.snapshot(endpoint(node))), Instant.now(), Instant.now());
+            snapshots.saveFrom(
+                    () -> EtcdException.await(client.snapshot(endpoint(node))), Instant.now(), Instant.now());
         }
     }
 
@@ -133,13 +144,17 @@ class RandomHistoryIT extends WholeProgramTest {
                 etcd.send("kv/put", KeyClient.put("k" + key, "leased", lease));
             }
             // etcd refuses it if the lease has expired.
-            case 2 -> etcd.send("kv/put", KeyClient.put("k" + key, "", leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size()))));
-            case 3, 4 -> etcd.call("kv/txn", """
+            case 2 ->
+                etcd.send(
+                        "kv/put",
+                        KeyClient.put("k" + key, "", leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size()))));
+            case 3, 4 ->
+                etcd.call("kv/txn", """
                     {"success": [{"request_put": %s}, {"request_delete_range": %s}, {"request_put": %s}]}
                     """.formatted(
-                            KeyClient.put("k" + (key + 9), "first", 0),
-                            KeyClient.range("k" + (key + 1), "k" + (key + 4)),
-                            KeyClient.put("k" + key, "second", 0)));
+                                KeyClient.put("k" + (key + 9), "first", 0),
+                                KeyClient.range("k" + (key + 1), "k" + (key + 4)),
+                                KeyClient.put("k" + key, "second", 0)));
             default -> etcd.write("k" + key, Long.toString(random.nextLong()).repeat(random.nextInt(400)));
         }
     }
@@ -148,16 +163,22 @@ class RandomHistoryIT extends WholeProgramTest {
         JsonObject all = etcd.all();
         long revision = KeyClient.revisionIn(all);
         HttpEtcdClient.KeysHash hash = EtcdException.await(client.hash(endpoint(etcd.node()), revision));
-        states.add(new State(revision, KeyClient.keysIn(all), new RecordedHash(revision, hash.compacted(), hash.hash())));
+        states.add(
+                new State(revision, KeyClient.keysIn(all), new RecordedHash(revision, hash.compacted(), hash.hash())));
     }
 
-    private void assertRestores(State state, Snapshot base, Snapshots snapshots, Replay replay, String what) throws IOException {
+    private void assertRestores(State state, Snapshot base, Snapshots snapshots, Replay replay, String what)
+            throws IOException {
         Path work = Files.createTempDirectory(directory, "replay");
         try (InputStream data = snapshots.open(base)) {
             Files.copy(data, work.resolve("db"));
         }
         FetchedChanges fetched = FetchedChanges.from(
-                snapshots.changesOf(base.id().cluster()), base.revision(), Moment.atRevision(state.revision()), Long.MAX_VALUE, work);
+                snapshots.changesOf(base.id().cluster()),
+                base.revision(),
+                Moment.atRevision(state.revision()),
+                Long.MAX_VALUE,
+                work);
         assertEquals(state.revision(), fetched.revision(), what + ": " + fetched.stop());
 
         Replay.Result result = replay.onto(work.resolve("db"), fetched.provenBy(state.hash()), work.resolve("data"));
@@ -179,7 +200,8 @@ class RandomHistoryIT extends WholeProgramTest {
             });
         }
         Map<String, String> described = new TreeMap<>();
-        keys.forEach((key, it) -> described.put(key, KeyClient.describe(it.value().utf8String(), it.revision(), it.version(), it.lease())));
+        keys.forEach((key, it) -> described.put(
+                key, KeyClient.describe(it.value().utf8String(), it.revision(), it.version(), it.lease())));
         assertEquals(state.keys(), described, what);
         keys.values().stream().map(KeyChange::lease).filter(lease -> lease != 0).forEach(lease -> {
             assertTrue(restoredLeases.containsKey(lease), what);

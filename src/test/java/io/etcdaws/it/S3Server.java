@@ -1,11 +1,17 @@
 package io.etcdaws.it;
 
+import io.etcdaws.config.Defaults;
+import io.etcdaws.snapshot.S3Store;
+import io.etcdaws.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 
 /** An S3 server that checks signatures and checksums: SeaweedFS, a process that exits with this one. */
@@ -29,10 +35,41 @@ final class S3Server {
 
     static final String URL = "http://" + ADDRESS + ":" + PORT;
 
+    private static boolean started;
+
     private S3Server() {}
 
-    /** Starts a server that keeps its objects below a directory, and makes the bucket. */
-    static void start(Path directory) throws IOException {
+    /** A part of the bucket. */
+    static String location(String part) {
+        return "s3://" + BUCKET + "/" + part;
+    }
+
+    static SnapshotStore store(String part, String endpoint) {
+        return new S3Store(
+                LabGroup.SYSTEM,
+                Defaults.AWS.build(),
+                URI.create(location(part)),
+                "us-east-1",
+                Optional.of(URI.create(endpoint)));
+    }
+
+    /** Lets a node keep its snapshots in a part of the bucket. */
+    static LabNode use(LabNode node, String part) {
+        return node.with("ETCD_AWS_SNAPSHOT_LOCATION", location(part))
+                .with("ETCD_AWS_SNAPSHOT_ENDPOINT", URL)
+                .with("AWS_ACCESS_KEY_ID", "lab")
+                .with("AWS_SECRET_ACCESS_KEY", "lab");
+    }
+
+    /** Starts the server and makes the bucket, unless an earlier test class has done so. */
+    static synchronized void start() throws IOException {
+        if (started) {
+            return;
+        }
+        started = true;
+        System.setProperty("aws.accessKeyId", "lab");
+        System.setProperty("aws.secretAccessKey", "lab");
+        Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "s3-");
         Files.writeString(directory.resolve("users.json"), USERS);
         String server = Tools.required("SEAWEEDFS") + " server -dir=" + directory + " -ip=" + ADDRESS + " -ip.bind="
                 + ADDRESS + " -volume.max=40 -master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port=" + PORT;

@@ -7,30 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.etcdaws.Samples;
-import io.etcdaws.config.Defaults;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.SnapshotId;
-import io.etcdaws.snapshot.S3Store;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of a real etcd in a real S3 server. */
 @Tag("s3-server")
@@ -38,31 +32,8 @@ class SnapshotIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
 
     @BeforeAll
-    static void startServer(@TempDir Path ofServer) throws IOException {
-        S3Server.start(ofServer);
-        System.setProperty("aws.accessKeyId", "lab");
-        System.setProperty("aws.secretAccessKey", "lab");
-    }
-
-    /** A part of the bucket. */
-    private static String location(String part) {
-        return "s3://" + S3Server.BUCKET + "/" + part;
-    }
-
-    private static SnapshotStore store(String part, String endpoint) {
-        return new S3Store(
-                LabGroup.SYSTEM,
-                Defaults.AWS.build(),
-                URI.create(location(part)),
-                "us-east-1",
-                Optional.of(URI.create(endpoint)));
-    }
-
-    private static LabNode usingServer(LabNode node, String part) {
-        return node.with("ETCD_AWS_SNAPSHOT_LOCATION", location(part))
-                .with("ETCD_AWS_SNAPSHOT_ENDPOINT", S3Server.URL)
-                .with("AWS_ACCESS_KEY_ID", "lab")
-                .with("AWS_SECRET_ACCESS_KEY", "lab");
+    static void startServer() throws IOException {
+        S3Server.start();
     }
 
     /** So large that S3 needs several parts, and random, so that it cannot be compressed. */
@@ -85,7 +56,7 @@ class SnapshotIT extends WholeProgramTest {
     }
 
     private void saveListAndVerify(Etcd version) {
-        LabNode node = usingServer(groupOf(1, version).serving().node(0), "saved");
+        LabNode node = S3Server.use(groupOf(1, version).serving().node(0), "saved");
         for (int key = 0; key < 25; key++) {
             assertTrue(EtcdGateway.put(node, "key " + key, random(key, MEGABYTE), Duration.ofSeconds(10)));
         }
@@ -112,8 +83,8 @@ class SnapshotIT extends WholeProgramTest {
             exchange.close();
         });
         server.start();
-        try (SnapshotStore store =
-                store("retried", "http://127.0.0.1:" + server.getAddress().getPort())) {
+        try (SnapshotStore store = S3Server.store(
+                "retried", "http://127.0.0.1:" + server.getAddress().getPort())) {
             assertEquals(List.of(), store.list(""));
             assertFalse(answers.hasNext());
         } finally {
@@ -124,8 +95,8 @@ class SnapshotIT extends WholeProgramTest {
     @Test
     void prunesMoreThanAThousandSnapshotsAndNoneOfAnotherGroup() throws IOException {
         LabGroup group = groupOf(1);
-        LabNode node = usingServer(group.node(0), "pruned");
-        try (SnapshotStore store = store("pruned", S3Server.URL)) {
+        LabNode node = S3Server.use(group.node(0), "pruned");
+        try (SnapshotStore store = S3Server.store("pruned", S3Server.URL)) {
             Instant newest = Instant.parse("2026-01-31T12:00:00Z");
             IntStream.range(0, 1100)
                     .parallel()
@@ -155,7 +126,7 @@ class SnapshotIT extends WholeProgramTest {
     @Test
     void keepsTheFirstOfTwoLargeFilesWithOneNameAndNoneThatIsNotComplete() throws IOException {
         byte[] kept = random(1, 20 * MEGABYTE);
-        try (SnapshotStore store = store("written", S3Server.URL)) {
+        try (SnapshotStore store = S3Server.store("written", S3Server.URL)) {
             try (SnapshotStore.Upload first = store.create("name");
                     SnapshotStore.Upload second = store.create("name");
                     SnapshotStore.Upload incomplete = store.create("other")) {

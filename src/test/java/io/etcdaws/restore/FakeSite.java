@@ -145,6 +145,11 @@ final class FakeSite implements Site {
     }
 
     @Override
+    public Replay replay(EtcdTool tool) throws IOException {
+        throw new IOException("this site has no etcd");
+    }
+
+    @Override
     public void serveInScratch(Path dataDirectory) throws IOException {
         count();
         if (!etcdServes) {

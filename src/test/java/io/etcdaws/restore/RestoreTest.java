@@ -15,6 +15,7 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Restore.Request;
 import io.etcdaws.restore.Restore.Target;
+import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
@@ -97,8 +98,8 @@ class RestoreTest {
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
         Target target =
                 new Target(data, Optional.empty(), directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
-        Request request =
-                new Request(source, SnapshotLocations.parse(source), Optional.empty(), replace, acceptsLoss, TIMEOUT);
+        Request request = new Request(
+                source, SnapshotLocations.parse(source), Moment.LATEST, replace, acceptsLoss, true, TIMEOUT);
         try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {

@@ -7,6 +7,7 @@ import io.etcdaws.rules.backup.Candidate.Kind;
 import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.backup.KnownData;
+import io.etcdaws.rules.backup.Moment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ record RestoreChoice(Candidate data, DataChoice choice, boolean named) {
             }
         }
         DataChoice.Wish wish =
-                new DataChoice.Wish(false, Optional.empty(), DataChoice.goesBack(replace, false, seen), replace, false);
+                new DataChoice.Wish(false, Moment.LATEST, DataChoice.goesBack(replace, false, seen), replace, false);
         DataChoice choice = new DataChoice(wish, new KnownData(candidates, Map.of(), Map.of(), List.of()), seen);
         Candidate file = new Candidate(
                 "file", "file", Kind.GIVEN, new DataVersion(Optional.empty(), 1, Instant.EPOCH), List.of());

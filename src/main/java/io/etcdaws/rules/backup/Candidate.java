@@ -6,6 +6,7 @@ import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,8 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
     public enum Kind {
         /** In the group's store. */
         SNAPSHOT,
+        /** A snapshot with the changes that were recorded after it. */
+        CHANGES,
         /** The state that a restore saved before it replaced a cluster. Somebody wanted to get rid of it. */
         BEFORE_RESTORE,
         /** In the group's store, but from a member whose data differed, see {@link Provenance}. */
@@ -85,8 +88,19 @@ public record Candidate(String name, String description, Kind kind, DataVersion 
                 name, description, kind, new DataVersion(version.cluster(), revision, version.at()), members);
     }
 
+    /** This snapshot with the recorded changes up to a revision, which was seen at that time. */
+    public Candidate withChanges(long revision, Optional<Instant> at) {
+        Instant reached = at.filter(version.at()::isBefore).orElse(version.at());
+        return new Candidate(
+                name + "+changes",
+                description + " and the changes after it",
+                Kind.CHANGES,
+                new DataVersion(version.cluster(), revision, reached),
+                members);
+    }
+
     boolean isStored() {
-        return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.SUSPECT;
+        return kind == Kind.SNAPSHOT || kind == Kind.CHANGES || kind == Kind.BEFORE_RESTORE || kind == Kind.SUSPECT;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Shell;
 import io.etcdaws.rules.backup.Candidate.Kind;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,14 +28,26 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
      * What the operator has asked for.
      *
      * @param named whether the operator has named the data, and not asked for the latest
-     * @param until the latest snapshot must not be newer than this
+     * @param until the data must not be later than this
      * @param goesBack whether a cluster that serves is replaced, see {@link #goesBack}
      * @param replace whether {@code --replace} was given, which gives up the data of nodes that hang
      */
-    public record Wish(boolean named, Optional<Instant> until, boolean goesBack, boolean replace, boolean acceptsLoss) {
+    public record Wish(boolean named, Moment until, boolean goesBack, boolean replace, boolean acceptsLoss) {
+        /** With {@code --replace} alone, people go back to the last snapshot. The changes after it have the mistake. */
+        public boolean takesChanges() {
+            return !named && !(goesBack && until.isLatest());
+        }
+
+        /**
+         * Whether a replay may end before a file that is damaged or missing. The operator is asked, unless {@code --yes} answers for them.
+         */
+        public boolean mayEndEarly(boolean confirmedInAdvance) {
+            return acceptsLoss || !confirmedInAdvance;
+        }
+
         /** Whether older data is what the operator wants. */
         boolean isDeliberate() {
-            return named || until.isPresent() || goesBack;
+            return named || !until.isLatest() || goesBack;
         }
     }
 
@@ -67,29 +78,35 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         return latest;
     }
 
-    private Optional<Candidate> latestSnapshot() {
+    /** Whether changes that were recorded up to a revision may be better than all that runs or lies on a disk, which needs no replay. */
+    public boolean needsChanges(Candidate snapshot, long lastRecorded) {
+        Candidate replayed = snapshot.withChanges(lastRecorded, Optional.empty());
+        return !wish.until().isLatest()
+                || latest().filter(best -> best.isStored() || isNewer(replayed, best))
+                        .isPresent();
+    }
+
+    /** The latest data in the store. */
+    public Optional<Candidate> latestSnapshot() {
         return latestOf(known.candidates().stream().filter(this::mayBeLatestSnapshot), wish.until(), seen.tag());
     }
 
     /** The tag of that group is not known. */
-    public static Optional<Candidate> latestOfAnotherGroup(List<Candidate> snapshots, Optional<Instant> until) {
+    public static Optional<Candidate> latestOfAnotherGroup(List<Candidate> snapshots, Moment until) {
         return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SNAPSHOT), until, Optional.empty());
     }
 
     /** Why a later snapshot of that group than the chosen one is not taken. */
-    public static Optional<String> suspectOfAnotherGroup(
-            List<Candidate> snapshots, Candidate chosen, Optional<Instant> until) {
+    public static Optional<String> suspectOfAnotherGroup(List<Candidate> snapshots, Candidate chosen, Moment until) {
         return latestOf(snapshots.stream().filter(it -> it.kind() == Kind.SUSPECT), until, Optional.empty())
                 .filter(it -> it.version().isNewerThan(chosen.version(), Optional.empty()))
                 .map(it -> "the later snapshot " + it + " is suspect, because " + Provenance.WHY_SUSPECT);
     }
 
     /** Of the newest cluster, the one with the latest changes, whatever the clocks said. */
-    private static Optional<Candidate> latestOf(
-            Stream<Candidate> all, Optional<Instant> until, Optional<ClusterTag> tag) {
-        List<Candidate> snapshots = all.filter(
-                        it -> until.filter(it.version().at()::isAfter).isEmpty())
-                .toList();
+    private static Optional<Candidate> latestOf(Stream<Candidate> all, Moment until, Optional<ClusterTag> tag) {
+        List<Candidate> snapshots =
+                all.filter(it -> until.includes(it.version())).toList();
         return DataVersion.newestCluster(
                         snapshots.stream().map(Candidate::version).toList(), tag)
                 .flatMap(cluster ->
@@ -100,7 +117,9 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     private boolean mayBeLatestSnapshot(Candidate data) {
         boolean survived = seen.tag().stream()
                 .anyMatch(tag -> data.version().cluster().filter(tag::names).isPresent());
-        return data.kind() == Kind.SNAPSHOT || (data.kind() == Kind.BEFORE_RESTORE && survived && !wish.isDeliberate());
+        return data.kind() == Kind.SNAPSHOT
+                || data.kind() == Kind.CHANGES
+                || (data.kind() == Kind.BEFORE_RESTORE && survived && !wish.isDeliberate());
     }
 
     private static Optional<Candidate> highestOf(Stream<Candidate> data) {
@@ -153,7 +172,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     private Stream<Candidate> suspects() {
         return known.candidates().stream()
                 .filter(it -> it.kind() == Kind.SUSPECT)
-                .filter(it -> wish.until().filter(it.version().at()::isAfter).isEmpty());
+                .filter(it -> wish.until().includes(it.version()));
     }
 
     private String distrust(Candidate suspect) {
@@ -164,7 +183,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     /** All that runs or lies on a disk, and the newest snapshot. */
     private Stream<Candidate> newerThan(Candidate chosen) {
         Stream<Candidate> live = known.candidates().stream().filter(it -> !it.isStored());
-        Stream<Candidate> stored = new DataChoice(new Wish(false, Optional.empty(), false, false, false), known, seen)
+        Stream<Candidate> stored = new DataChoice(new Wish(false, Moment.LATEST, false, false, false), known, seen)
                 .latestSnapshot().stream();
         return Stream.concat(live, stored).filter(it -> isNewer(it, chosen));
     }
@@ -183,7 +202,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         if (wish.named() || wish.acceptsLoss()) {
             return Optional.empty();
         }
-        Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until(), seen.tag())
+        Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
                 .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
         return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
                 + ", or run: " + commandFor(chosen));
@@ -248,7 +267,10 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
     }
 
     public String commandFor(Candidate data) {
-        return "etcd-aws snapshot restore " + Shell.quote(data.name()) + (wish.replace() ? " --replace" : "");
+        String source = data.kind() == Kind.CHANGES
+                ? "latest" + Moment.at(data.version().at()).asOption()
+                : Shell.quote(data.name());
+        return "etcd-aws snapshot restore " + source + (wish.replace() ? " --replace" : "");
     }
 
     private static String ids(List<Instance> instances) {

@@ -25,6 +25,10 @@ public record Moment(Optional<Instant> time, OptionalLong revision) {
         return time.filter(seenAt::isAfter).isEmpty() && other <= revision.orElse(Long.MAX_VALUE);
     }
 
+    boolean includes(DataVersion data) {
+        return includes(data.revision(), data.at());
+    }
+
     /** As the operator types it, after a space; empty for the latest. */
     public String asOption() {
         return time.map(it -> " --at " + it).orElse(revision.isPresent() ? " --revision " + revision.getAsLong() : "");

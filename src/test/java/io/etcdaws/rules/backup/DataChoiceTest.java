@@ -57,7 +57,7 @@ class DataChoiceTest {
 
     private DataChoice choice() {
         boolean goesBack = DataChoice.goesBack(replace, false, seen());
-        DataChoice.Wish wish = new DataChoice.Wish(false, Optional.empty(), goesBack, replace, acceptsLoss);
+        DataChoice.Wish wish = new DataChoice.Wish(false, Moment.LATEST, goesBack, replace, acceptsLoss);
         return new DataChoice(wish, new KnownData(candidates, Map.of(), unlisted, gaps), seen());
     }
 
@@ -240,7 +240,7 @@ class DataChoiceTest {
         Candidate good = snapshot(10);
         stored(Kind.SUSPECT, 0xc1, 20);
         assertRefusesUntilTheLossIsAccepted(good, "To restore it nevertheless, run: etcd-aws snapshot restore s20");
-        assertTrue(DataChoice.suspectOfAnotherGroup(candidates, good, Optional.empty())
+        assertTrue(DataChoice.suspectOfAnotherGroup(candidates, good, Moment.LATEST)
                 .isPresent());
     }
 

@@ -1,0 +1,67 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.rules.backup.ReplayBases;
+import io.etcdaws.snapshot.ChangeFiles;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Adds the changes that a group has recorded to its snapshots, up to the moment that the operator asks for. */
+record RecordedChanges(Site site, Workspace workspace, Snapshots snapshots, List<Source> stored, Moment until) {
+    /** The changes after a snapshot, and where they are from. */
+    record After(Candidate snapshot, FetchedChanges fetched, RecordedChanges from) {
+        /** The same revision, reached from the snapshot before; empty if the changes do not lead there. */
+        Optional<Source> fromEarlierSnapshot() throws IOException {
+            Optional<Candidate> earlier = from.bases().before(snapshot);
+            Optional<Source> source = earlier.isEmpty() ? Optional.empty() : from.addTo(earlier.get());
+            return source.filter(it -> it.candidate().version().revision() >= fetched.revision());
+        }
+    }
+
+    private ReplayBases bases() {
+        return new ReplayBases(stored.stream().map(Source::candidate).toList());
+    }
+
+    /** The last file with changes that some data lacks. */
+    Optional<ChangeFile> lastAfter(Candidate data) throws IOException {
+        Optional<ClusterId> cluster = data.version().cluster();
+        return cluster.isEmpty()
+                ? Optional.empty()
+                : snapshots.changesOf(cluster.get()).lastAfter(data.version().revision(), any -> true);
+    }
+
+    /** Fetches and checks the changes after a snapshot; empty if none were recorded. */
+    Optional<Source> addTo(Candidate snapshot) throws IOException {
+        ChangeFiles files = snapshots.changesOf(snapshot.version().cluster().orElseThrow());
+        Path directory = Files.createDirectories(workspace.file("changes"));
+        AtomicReference<Optional<FetchedChanges>> result = new AtomicReference<>(Optional.empty());
+        site.progress("Reading the recorded changes")
+                .during(() -> result.set(Optional.of(FetchedChanges.from(
+                        files, snapshot.version().revision(), until, bases().horizon(snapshot, until), directory))));
+        FetchedChanges fetched = result.get().orElseThrow();
+        if (!fetched.wereRecorded()
+                && fetched.stop().isEmpty()
+                && until.revision().isEmpty()) {
+            return Optional.empty();
+        }
+        Source base = stored.stream()
+                .filter(it -> it.candidate().equals(snapshot))
+                .findFirst()
+                .orElseThrow();
+        return Optional.of(new Source(
+                snapshot.withChanges(fetched.revision(), fetched.at()),
+                base.size(),
+                base.etcdVersion(),
+                base.opener(),
+                Optional.of(new After(snapshot, fetched, this))));
+    }
+}

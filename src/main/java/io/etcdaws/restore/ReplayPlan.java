@@ -1,0 +1,66 @@
+package io.etcdaws.restore;
+
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.changes.RecordedHash;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.DataChoice;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** What the plan of a restore says about recorded changes, and when it refuses them. */
+record ReplayPlan(DataChoice choice, Restore.Request request) {
+    /** Checks how far the fetched changes lead. Returns the lines for the plan. */
+    List<String> check(FetchedChanges changes) throws CommandFailed {
+        OptionalLong wanted = request.until().revision();
+        if (wanted.isPresent() && changes.revision() < wanted.getAsLong()) {
+            String why = changes.stop().map(FetchedChanges.Stop::why).orElse("no later change is recorded");
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "revision " + wanted.getAsLong() + " cannot be restored, because " + why
+                            + ". Nothing was changed. For the last one before it, use --revision "
+                            + changes.revision());
+        }
+        if (changes.stop().isEmpty()) {
+            return List.of();
+        }
+        FetchedChanges.Stop stop = changes.stop().get();
+        String early = "changes end at revision " + changes.revision() + ", because " + stop.why();
+        if (stop.recorded() && !choice.wish().mayEndEarly(request.confirmed())) {
+            throw new CommandFailed(
+                    ExitCode.REFUSED,
+                    "the recorded " + early + ". Nothing was changed. Correct that, or add " + DataChoice.ACCEPT_LOSS
+                            + " to lose all later changes");
+        }
+        return List.of("The recorded " + early + ". No later change is replayed");
+    }
+
+    /** What a replay has done and proven, for people. */
+    static String describe(Replay.Result result, FetchedChanges changes) {
+        if (result.from() == result.revision()) {
+            return "The snapshot needs no replay: it has revision " + result.revision();
+        }
+        String replayed = "Replayed " + (result.revision() - result.from()) + " recorded revisions, up to revision "
+                + result.revision() + changes.at().map(at -> " of " + at).orElse("") + ". ";
+        long hashed = changes.hash().map(RecordedHash::revision).orElse(0L);
+        return replayed
+                + switch (result.proof()) {
+                    case SAME_KEYS -> "The recorded hash proves the keys up to revision " + hashed;
+                    case OTHER_KEYS -> "The keys at revision " + hashed + " differ from those that the cluster had";
+                    case NONE -> "No hash was recorded for them";
+                };
+    }
+
+    /** The line about the changes after the chosen data, whose last file this is. */
+    String lost(Candidate chosen, ChangeFile last) {
+        String command = choice.commandFor(chosen.withChanges(last.last(), Optional.of(last.at())));
+        return "Recorded changes that will be lost: revisions "
+                + (chosen.version().revision() + 1) + " to " + last.last() + ", until " + last.at()
+                + (chosen.kind() == Candidate.Kind.SNAPSHOT
+                        ? ". To keep them, or those up to an earlier time, run: " + command
+                        : "");
+    }
+}

@@ -1,0 +1,304 @@
+package io.etcdaws.it;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.snapshot.ChangeFiles;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The recording of changes and the restore to a moment, with the packed jar and real etcd. */
+class ContinuousBackupIT extends WholeProgramTest {
+    private static final String RECORDING = "recording the changes after revision";
+
+    private final List<Processes.Running> programs = new ArrayList<>();
+
+    @AfterEach
+    void endPrograms() {
+        programs.forEach(ContinuousBackupIT::kill);
+    }
+
+    private static void kill(Processes.Running program) {
+        program.process().destroyForcibly().onExit().join();
+    }
+
+    private LabNode backedUp(LabNode node) {
+        return node.knowingItsData()
+                .with(
+                        "ETCD_AWS_SNAPSHOT_LOCATION",
+                        directory.resolve("store").toUri().toString())
+                .with("ETCD_AWS_SNAPSHOT_INTERVAL", "30d")
+                .with("ETCD_AWS_CHANGES_INTERVAL", "1s")
+                .with("ETCD_AWS_MANAGEMENT_ADDRESS", "off");
+    }
+
+    private Processes.Running periodicMode(LabNode node) {
+        programs.add(node.start());
+        return programs.get(programs.size() - 1);
+    }
+
+    private static boolean hasSaid(Processes.Running program, String text) {
+        return assertDoesNotThrow(() -> Files.readString(program.stderr())).contains(text);
+    }
+
+    private static void awaitSaid(Processes.Running program, String text) {
+        Awaitility.await(text).failFast(() -> !program.process().isAlive()).until(() -> hasSaid(program, text));
+    }
+
+    private ChangeFiles files(LabGroup group, String cluster) {
+        return Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name())
+                .changesOf(ClusterId.parseHex(cluster));
+    }
+
+    private static ChangeFile awaitSaved(ChangeFiles files, long revision) {
+        return Awaitility.await("revision " + revision + " in the store")
+                .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static void assertSays(String output, String... parts) {
+        Stream.of(parts).forEach(part -> assertTrue(output.contains(part), () -> "no '" + part + "' in\n" + output));
+    }
+
+    /** Terminates all instances, and launches a new one. */
+    private static LabNode loseAll(LabGroup group) {
+        group.nodes().forEach(LabNode::terminate);
+        group.cloud().setDesired(1);
+        return group.launch().knowingItsData();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
+    @Tag("s3-server")
+    void afterAllInstancesAreLostOneCommandRestoresTheWritesWithTheirLeasesAndUsers(Etcd version) throws IOException {
+        S3Server.start();
+        LabGroup group = groupOf(1, version, "--bcrypt-cost=4");
+        Certificates certificates = Certificates.create(directory, group, "/O=node");
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        Consumer<LabNode> setUp = node -> {
+            certificates.protect(S3Server.use(backedUp(node), "continuous"));
+        };
+        LabNode lost = group.node(0);
+        setUp.accept(lost);
+        group.serving();
+        ClusterId cluster = ClusterId.parseHex(LabGroup.clusterId(lost));
+        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(it -> etcdctl(lost, it));
+        lost.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+        Processes.Running program = periodicMode(lost);
+        awaitSaid(program, RECORDING);
+        etcdctl(lost, "user add later:secret --user root:secret");
+        awaitSaid(program, "because etcd's users or roles have changed");
+
+        String lease = etcdctl(lost, "lease grant 3000 --user root:secret").split(" ", -1)[1];
+        etcdctl(lost, "put /kept/leased yes --user root:secret --lease " + lease);
+        IntStream.range(0, 5).forEach(key -> etcdctl(lost, "put /kept/" + key + " yes --user root:secret"));
+        String keys = "get --prefix /kept/ --user root:secret --write-out=fields";
+        String before = etcdctl(lost, keys).replaceFirst("(?s).*?\"Key\"", "");
+        Repeater writes = Repeater.start(
+                Duration.ofMillis(200), () -> lost.etcdctl("put", "busy", "yes", "--user", "root:secret"));
+        try (SnapshotStore store = S3Server.store("continuous", S3Server.URL)) {
+            awaitSaved(Snapshots.of(store, group.name()).changesOf(cluster), 10);
+        }
+        kill(program);
+        LabNode next = loseAll(group);
+        writes.stop();
+        setUp.accept(next);
+        next.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+        next.machine().boot();
+        next.machine().supervise();
+
+        assertSays(
+                next.run("snapshot", "restore", "latest", "--yes").succeeded(),
+                "Replayed ",
+                "The recorded hash proves");
+
+        assertEquals(before, etcdctl(next, keys).replaceFirst("(?s).*?\"Key\"", ""));
+        assertSays(etcdctl(next, "lease timetolive --user root:secret " + lease), "granted with TTL(3000s)");
+        assertSays(etcdctl(next, "user list --user root:secret"), "later");
+        assertNotEquals(0, next.etcdctl("get", "busy").exitCode());
+    }
+
+    private static String etcdctl(LabNode node, String arguments) {
+        return node.etcdctl(arguments.split(" ", -1)).succeeded();
+    }
+
+    @Test
+    @Capability
+    void restoresTheMomentBeforeAMistake() {
+        LabGroup group = groupOf(1);
+        LabNode lost = backedUp(group.node(0));
+        group.serving();
+        ChangeFiles files = files(group, LabGroup.clusterId(lost));
+        KeyClient etcd = new KeyClient(lost);
+        Processes.Running program = periodicMode(lost);
+        awaitSaid(program, RECORDING);
+        ChangeFile good = awaitSaved(files, etcd.write("key", "good"));
+        awaitSaved(files, etcd.write("key", "mistake"));
+        kill(program);
+        LabNode next = backedUp(loseAll(group));
+        next.machine().boot();
+        next.machine().supervise();
+
+        String plan = next.run(
+                        "snapshot",
+                        "restore",
+                        "latest",
+                        "--yes",
+                        "--at",
+                        good.at().toString())
+                .succeeded();
+
+        assertSays(plan, "up to revision 2 of " + good.at(), "hash proves", "will be lost: revisions 3 to 3");
+        assertEquals("key\ngood\n", etcdctl(next, "get key"));
+    }
+
+    @Test
+    void stopsBeforeADamagedOrMissingFileAndTakesAnEarlierSnapshotForADamagedOne() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode lost = backedUp(group.node(0));
+        group.serving();
+        String cluster = LabGroup.clusterId(lost);
+        ChangeFiles files = files(group, cluster);
+        KeyClient etcd = new KeyClient(lost);
+        Processes.Running program = periodicMode(lost);
+        awaitSaid(program, RECORDING);
+        awaitSaved(files, etcd.write("key", "2"));
+        String second = lost.run("snapshot", "save").succeeded().replaceAll("^saved | .*\n$", "");
+        awaitSaved(files, etcd.write("key", "3"));
+        ChangeFile fourth = awaitSaved(files, etcd.write("key", "4"));
+        awaitSaved(files, etcd.write("key", "5"));
+        assertSays(lost.run("snapshot", "verify").succeeded(), "Replayed 1 recorded revisions", "hash proves");
+        assertSays(restore(lost, "latest --replace").succeeded(), "Data to restore: " + second + " (revision 2");
+        lost.without("ETCD_AWS_CHANGES_INTERVAL")
+                .withRelease("fb450a68")
+                .run("snapshot", "prune")
+                .succeeded();
+        assertSays(lost.run("snapshot", "list").succeeded(), second);
+        kill(program);
+        LabNode next = backedUp(loseAll(group));
+
+        assertSays(restore(next, second).succeeded(), "(revision 2", "To keep them");
+        assertSays(restore(next, "latest --revision 4").succeeded(), "Replayed 2 recorded revisions, up to revision 4");
+        assertEnds(7, "use --revision 5", restore(next, "latest --revision 6"));
+
+        Files.writeString(directory.resolve("store/" + group.name() + "/" + second + ".db.gz"), "damaged");
+        assertSays(
+                restore(next, "latest").succeeded(),
+                "Beginning with an earlier snapshot",
+                "Replayed 4 recorded revisions");
+
+        Path file = directory.resolve("store/@changes/" + group.name() + "/" + cluster + "/" + fourth);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 30));
+        assertEnds(7, "end at revision 3, because " + files + fourth + " is damaged", restore(next, "latest --yes"));
+        Files.delete(file);
+        assertSays(restore(next, "latest").succeeded(), "up to revision 3", "revisions 4 to 4 is missing");
+    }
+
+    private static Processes.Result restore(LabNode node, String arguments) {
+        return node.run(("snapshot restore --dry-run " + arguments).split(" ", -1));
+    }
+
+    @Test
+    void anotherNodeTakesOverWithoutAHoleAndYieldsWhenTheFirstIsBack() throws IOException {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(this::backedUp);
+        group.serving();
+        ChangeFiles files = files(group, LabGroup.clusterId(group.node(0)));
+        KeyClient etcd = new KeyClient(group.node(0));
+        group.nodes().forEach(this::periodicMode);
+        Processes.Running first = Awaitility.await("a recorder")
+                .until(
+                        () -> programs.stream()
+                                .filter(it -> hasSaid(it, RECORDING))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        Repeater writes = Repeater.start(Duration.ofMillis(100), () -> etcd.write("key", "value"));
+        awaitSaved(files, etcd.write("key", "before"));
+
+        kill(first);
+        assertNotEquals(0, awaitSaved(files, etcd.write("key", "meanwhile")).rank());
+        periodicMode(group.node(programs.indexOf(first)));
+        Awaitility.await("the stand-in to end")
+                .until(() -> programs.stream().anyMatch(it -> hasSaid(it, "another node records")));
+        writes.stop();
+
+        long last = awaitSaved(files, etcd.write("key", "after")).last();
+        FetchedChanges all = FetchedChanges.from(
+                files, 1, Moment.LATEST, Long.MAX_VALUE, Files.createDirectory(directory.resolve("copies")));
+        assertEquals(last, all.revision(), all.stop()::toString);
+    }
+
+    @Test
+    void recordsACompactionThatItMissedAsAGapWhichASnapshotEnds() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = backedUp(group.node(0));
+        group.serving();
+        ChangeFiles files = files(group, LabGroup.clusterId(node));
+        KeyClient etcd = new KeyClient(node);
+        Processes.Running before = periodicMode(node);
+        awaitSaid(before, RECORDING);
+        awaitSaved(files, etcd.write("key", "2"));
+        kill(before);
+        etcd.write("key", "3");
+        etcd.call("kv/compaction", "{\"revision\":" + etcd.write("key", "4") + "}");
+
+        awaitSaid(periodicMode(node), "because the recorded changes have a gap");
+        awaitSaved(files, etcd.write("key", "5"));
+
+        assertSays(files.reasonOf(files.lastAfter(0, ChangeFile::gap).orElseThrow()), "compacted");
+        assertEnds(7, "revisions 3 to 4 were not recorded", restore(node, "latest --replace --revision 3"));
+        assertSays(restore(node, "latest --replace --revision 5").succeeded(), "Replayed 1 recorded revisions");
+    }
+
+    @Test
+    void recordsAndReplaysOneRevisionThatDeletesAMillionKeys() {
+        LabGroup group = groupOf(1, Etcd.CURRENT, "--max-txn-ops=20000");
+        LabNode node = backedUp(group.node(0));
+        group.serving();
+        KeyClient etcd = new KeyClient(node);
+        Random random = new Random(1);
+        for (int transaction = 0; transaction < 50; transaction++) {
+            String puts = random.longs(20_000)
+                    .mapToObj(key -> "{\"request_put\":" + KeyClient.put("k" + Long.toHexString(key), "", 0) + "}")
+                    .collect(Collectors.joining(","));
+            etcd.call("kv/txn", "{\"success\":[" + puts + "]}");
+        }
+        awaitSaid(periodicMode(node), RECORDING);
+
+        long deleted = KeyClient.revisionIn(etcd.call("kv/deleterange", KeyClient.range("k", "l")));
+
+        assertFalse(awaitSaved(files(group, LabGroup.clusterId(node)), deleted).gap());
+        assertSays(
+                restore(node, "latest --replace --revision " + deleted).succeeded(), "Replayed 1 recorded revisions");
+    }
+}

@@ -1,0 +1,37 @@
+package io.etcdaws.rules.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class RecorderTurnTest {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private static ChangeFile fileOf(int rank) {
+        return new ChangeFile(2, 3, Samples.T0, rank, false);
+    }
+
+    @Test
+    void theFirstNodeAlwaysRecordsAndTheOthersOnlyWhatIsOverdue() {
+        assertTrue(new RecorderTurn(0, true).hasCome(Duration.ZERO, INTERVAL));
+        assertFalse(new RecorderTurn(1, true).hasCome(Duration.ofSeconds(8), INTERVAL));
+        assertTrue(new RecorderTurn(2, true).hasCome(Duration.ofSeconds(10), INTERVAL));
+        assertFalse(new RecorderTurn(0, false).hasCome(Duration.ofHours(1), INTERVAL));
+    }
+
+    @Test
+    void ofTwoStandInsOnlyTheLaterYields() {
+        assertTrue(new RecorderTurn(2, true).yieldsTo(fileOf(1)));
+        assertFalse(new RecorderTurn(1, true).yieldsTo(fileOf(2)));
+    }
+
+    @Test
+    void aGapEndsAtALaterSnapshotOrElseWhereTheMemberIs() {
+        assertEquals(50, Backlog.endOfGap(10, 50, 90));
+        assertEquals(90, Backlog.endOfGap(50, 50, 90));
+    }
+}
