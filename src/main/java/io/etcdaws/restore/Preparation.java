@@ -68,9 +68,12 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
             return replay(source, changes, findings);
         } catch (DamagedSnapshot | TooLate e) {
             RestoredData.delete(workspace.file("snapshot"));
-            Source earlier = changes.fromEarlierSnapshot().orElseThrow(() -> e);
+            Optional<Source> earlier = changes.fromEarlierSnapshot();
+            if (earlier.isEmpty()) {
+                throw e;
+            }
             findings.add("Beginning with an earlier snapshot and its users and roles, because " + e.getMessage());
-            return replayed(earlier, findings);
+            return replayed(earlier.get(), findings);
         }
     }
 
