@@ -57,11 +57,6 @@ public record FetchedChanges(
         }
     }
 
-    /** The same changes, with a hash from elsewhere for one of their revisions. */
-    public FetchedChanges provenBy(RecordedHash other) {
-        return new FetchedChanges(cluster, copies, after, revision, at, bytes, Optional.of(other), stop);
-    }
-
     /** Whether the store had changes that continue the revision, even if they are all after the moment. */
     public boolean wereRecorded() {
         return !copies.isEmpty();

@@ -39,7 +39,7 @@ record GrpcCall(Connections connections, String baseUrl, String method, Duration
     private static final Duration LONGEST_START = Duration.ofMinutes(1);
 
     /** Starts the call. The stream has the answers, each after a byte of flags and its length. It must be closed. */
-    CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token, ClientTransport transport) {
+    CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token) {
         byte[] frame = ByteBuffer.allocate(1 + Integer.BYTES + message.size())
                 .put((byte) 0)
                 .putInt(message.size())
@@ -51,7 +51,7 @@ record GrpcCall(Connections connections, String baseUrl, String method, Duration
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, transport);
+        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, ClientTransport.TCP());
         // The connection lasts until its requests have ended, so one that never comes keeps it open.
         var connection = Source.single(authorized)
                 .concatMat(Source.<HttpRequest>maybe(), Keep.right())

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.util.ByteString;
 
 /** The keys of a cluster, through gRPC calls to one of its voters. For one thread. */
@@ -186,7 +185,7 @@ public final class GrpcKeySpace implements KeySpace {
         InputStream stream = EtcdException.await(client.read(
                 member,
                 api -> new GrpcCall(api.conversation().connections(), api.baseUrl(), method, LONGEST_SILENCE)
-                        .start(request, token, ClientTransport.TCP())));
+                        .start(request, token)));
         try (DataInputStream answer = new DataInputStream(new BufferedInputStream(stream, 64 * 1024))) {
             answer.readByte();
             return reading.read(new ProtobufReader(answer, Integer.toUnsignedLong(answer.readInt())));

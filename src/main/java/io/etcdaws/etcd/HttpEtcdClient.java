@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class HttpEtcdClient implements EtcdClient {
     private static final int MOST_DIALECTS = 200;
+    private static final Duration SILENCE_OF_A_SNAPSHOT = Duration.ofMinutes(1);
     private static final Duration LONGEST_CALL = Duration.ofMinutes(5);
 
     private final EtcdSettings settings;
@@ -129,13 +130,19 @@ public final class HttpEtcdClient implements EtcdClient {
     }
 
     private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MembersApi.Status status) {
-        SnapshotCall call = new SnapshotCall(api.conversation().connections(), api.baseUrl());
+        GrpcCall call = new GrpcCall(
+                api.conversation().connections(), api.baseUrl(), "Maintenance/Snapshot", SILENCE_OF_A_SNAPSHOT);
         String version = api.dialect().version().text();
         CompletionStage<MemberList> members = api.members(false);
         CompletionStage<Optional<String>> token = api.token();
-        return members.thenCompose(list -> token.thenCompose(call::start)
+        return members.thenCompose(list -> token.thenCompose(it -> call.start(new ProtobufWriter(), it))
                 .thenApply(data -> new MemberSnapshot(
-                        status.cluster(), status.self(), list.members(), version, status.revision(), data)));
+                        status.cluster(),
+                        status.self(),
+                        list.members(),
+                        version,
+                        status.revision(),
+                        new SnapshotStream(data))));
     }
 
     /**

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot in the answer to a {@link SnapshotCall}: the field {@code blob} of each message, joined. */
+/** The snapshot in the answer to etcd's call {@code Maintenance/Snapshot}: the field {@code blob} of each message, joined. */
 final class SnapshotStream extends InputStream {
     /** etcd sends 32 KB in each. */
     private static final int LONGEST_MESSAGE = 4 * 1024 * 1024;
@@ -17,15 +17,13 @@ final class SnapshotStream extends InputStream {
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final InputStream frames;
-    private final Runnable closeConnection;
     private ByteBuffer blob = EMPTY;
 
     /** For all messages, because a new array for each would keep the garbage collector busy. */
     private byte[] message = new byte[64 * 1024];
 
-    SnapshotStream(InputStream frames, Runnable closeConnection) {
+    SnapshotStream(InputStream frames) {
         this.frames = frames;
-        this.closeConnection = closeConnection;
     }
 
     @Override
@@ -117,6 +115,5 @@ final class SnapshotStream extends InputStream {
     @Override
     public void close() throws IOException {
         frames.close();
-        closeConnection.run();
     }
 }

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.util.ByteString;
 
 /** All changes of a member's keys from a revision on, in their order. etcd waits while they are not read. For one thread, but any may close it. */
@@ -51,7 +50,7 @@ public final class Watch implements Closeable {
         // stream instead.
         ProtobufWriter create = new ProtobufWriter().bytes(1, ALL).bytes(2, ALL).number(3, revision);
         return new GrpcCall(api.conversation().connections(), api.baseUrl(), "Watch/Watch", LONGEST_SILENCE)
-                .start(new ProtobufWriter().message(1, create), token, ClientTransport.TCP())
+                .start(new ProtobufWriter().message(1, create), token)
                 .thenApply(answers -> new Watch(answers, cluster));
     }
 

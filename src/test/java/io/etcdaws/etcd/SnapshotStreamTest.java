@@ -21,7 +21,7 @@ class SnapshotStreamTest {
     void joinsTheBlobs() throws IOException {
         InputStream frames = new SequenceInputStream(new ByteArrayInputStream(FRAME), new ByteArrayInputStream(FRAME));
 
-        assertEquals("abab", new String(new SnapshotStream(frames, () -> {}).readAllBytes(), StandardCharsets.UTF_8));
+        assertEquals("abab", new String(new SnapshotStream(frames).readAllBytes(), StandardCharsets.UTF_8));
     }
 
     @Test
@@ -38,7 +38,7 @@ class SnapshotStreamTest {
     }
 
     private static void assertFails(String why, InputStream frames) {
-        IOException failure = assertThrows(IOException.class, new SnapshotStream(frames, () -> {})::readAllBytes);
+        IOException failure = assertThrows(IOException.class, new SnapshotStream(frames)::readAllBytes);
 
         assertEquals(
                 "etcd stopped sending the snapshot (" + why

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
@@ -181,7 +182,16 @@ class RandomHistoryIT extends WholeProgramTest {
                 work);
         assertEquals(state.revision(), fetched.revision(), what + ": " + fetched.stop());
 
-        Replay.Result result = replay.onto(work.resolve("db"), fetched.provenBy(state.hash()), work.resolve("data"));
+        FetchedChanges withHash = new FetchedChanges(
+                fetched.cluster(),
+                fetched.copies(),
+                fetched.after(),
+                fetched.revision(),
+                fetched.at(),
+                fetched.bytes(),
+                Optional.of(state.hash()),
+                fetched.stop());
+        Replay.Result result = replay.onto(work.resolve("db"), withHash, work.resolve("data"));
 
         assertEquals(Replay.Proof.SAME_KEYS, result.proof(), what);
         Map<String, KeyChange> keys = new TreeMap<>();
