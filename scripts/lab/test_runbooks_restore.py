@@ -30,6 +30,8 @@ class RestoreTest(unittest.TestCase):
         with SecureCluster("once") as cluster:
             survivor, *lost = cluster.nodes
             cluster.etcdctl(survivor, "put", "greeting", "hello")
+            cluster.run_block(survivor, block("The data of a member differs", "before-repair.db"))
+            self.assertIn("greeting\nhello", survivor.run("cat", "/var/tmp/keys.txt"))
             lose(cluster, *lost)
             fresh = cluster.add_nodes(2)
             wait_until(lambda: not cluster.is_healthy(survivor), "quorum is lost")

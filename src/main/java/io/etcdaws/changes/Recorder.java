@@ -117,11 +117,12 @@ final class Recorder {
         if (recording.isEmpty()) {
             standBy(member, ofMember, turn);
         }
-        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
-            nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
-            extra.sawUsers(member.usersVersion());
-        }
         extra.proceed(member);
+        // Last, so that the changes are recorded even if this fails.
+        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
+            extra.sawUsers(member.usersVersion());
+            nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
+        }
     }
 
     private Optional<ChangeFile> save(Recording from, ChangeSource member, RecorderTurn turn) throws IOException {
@@ -191,7 +192,6 @@ final class Recorder {
 
     private void begin(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
         saved.takeOver(member.position().revision());
-        extra.sawUsers(member.usersVersion());
         while (Backlog.isTooLongToCatchUp(saved.revision(), ofMember)) {
             saved.writeGap(
                     "reading that many would slow etcd down",

@@ -141,8 +141,9 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     /** Whether authentication is switched on. */
     CompletionStage<Boolean> requiresLogin() {
         EtcdJson anyKey = new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)).put("serializable", true);
+        // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
         return post("/kv/range", anyKey, Optional.empty())
-                .thenApply(reply -> (!reply.ok() && Refusals.asksForLogin(reply))
+                .thenApply(reply -> (!reply.ok() && Refusals.of(reply).kind() == EtcdException.Kind.DENIED)
                         || !reply.orRefusal().ok());
     }
 

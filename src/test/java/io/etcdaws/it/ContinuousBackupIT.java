@@ -295,10 +295,12 @@ class ContinuousBackupIT extends WholeProgramTest {
         }
         awaitSaid(periodicMode(node), RECORDING);
 
-        long deleted = KeyClient.revisionIn(etcd.call("kv/deleterange", KeyClient.range("k", "l")));
+        long deleted = etcd.write("before", "yes") + 1;
+        // etcd applies it, even if that takes longer than it waits to answer.
+        etcd.send("kv/deleterange", KeyClient.range("k", "l"));
 
         assertFalse(awaitSaved(files(group, LabGroup.clusterId(node)), deleted).gap());
         assertSays(
-                restore(node, "latest --replace --revision " + deleted).succeeded(), "Replayed 1 recorded revisions");
+                restore(node, "latest --replace --revision " + deleted).succeeded(), "Replayed 2 recorded revisions");
     }
 }

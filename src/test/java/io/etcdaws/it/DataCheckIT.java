@@ -45,7 +45,7 @@ class DataCheckIT extends WholeProgramTest {
         assertFinds("log ends at entry", node, log, () -> cut(log, end / 2));
         // A crash in the middle of a write: a record of 1024 bytes has only its length and its type.
         byte[] begun = {0, 4, 0, 0, 0, 0, 0, 0, 8, 2, 16, 1, 26, 100};
-        assertFinds(OK, node, log, () -> Spoiling.overwrite(log, (end + 7) / 8 * 8, begun));
+        assertFinds(OK, node, log, () -> Spoiling.overwrite(log, (end + 7L) / 8 * 8, begun));
     }
 
     private static void cut(Path file, long size) {
