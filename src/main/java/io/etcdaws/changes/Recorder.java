@@ -24,7 +24,7 @@ final class Recorder {
     /** After a takeover, the store is already behind. */
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
 
-    /** etcd sends changes at once. */
+    /** A watch that lacks changes for so long, and sends none, is begun again. */
     private static final Duration UNTIL_STALLED = Duration.ofSeconds(30);
 
     private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
@@ -63,6 +63,7 @@ final class Recorder {
     // On the monotonic clock.
     private Instant nextSave = Instant.MIN;
     private Instant nextUserCheck = Instant.MIN;
+    private Instant lastProgress = Instant.MIN;
 
     Recorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
@@ -152,9 +153,13 @@ final class Recorder {
             throws IOException {
         Optional<Exception> end = current.end();
         long received = current.received();
-        boolean stalled =
-                received == receivedBefore && sightings.since(received).compareTo(UNTIL_STALLED) > 0;
-        receivedBefore = received;
+        Instant now = parts.monotonic().instant();
+        if (received != receivedBefore) {
+            receivedBefore = received;
+            lastProgress = now;
+        }
+        boolean stalled = now.isAfter(lastProgress.plus(UNTIL_STALLED))
+                && sightings.since(received).compareTo(UNTIL_STALLED) > 0;
         if (end.isEmpty() && !stalled) {
             return;
         }
@@ -200,7 +205,8 @@ final class Recorder {
                     turn.rank());
         }
         recording = Optional.of(Recording.start(member, cluster, saved.revision(), sightings, parts));
-        nextSave = parts.monotonic().instant().plus(UNTIL_FIRST_SAVE);
+        lastProgress = parts.monotonic().instant();
+        nextSave = lastProgress.plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
             log.info(
                     "recording the changes after revision {}{}",

@@ -204,7 +204,8 @@ class RandomHistoryIT extends WholeProgramTest {
             });
             database.visit("lease", (id, stored) -> {
                 ProtobufReader lease = ProtobufReader.of(stored);
-                assertTrue(lease.next() && lease.next());
+                assertTrue(lease.next(), "its id");
+                assertTrue(lease.next(), "its time to live");
                 restoredLeases.put(id.getLong(0), lease.number());
                 return true;
             });
