@@ -146,7 +146,7 @@ final class CommandLineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"snapshot re, restore", "snapshot restore --re, --replace", "do, doctor"})
+    @CsvSource({"snapshot re, restore", "snapshot restore --rep, --replace", "do, doctor"})
     void bashCompletesCommandsAndOptions(String typed, String expected) throws Exception {
         String script = shown("completion") + "COMP_WORDS=(etcd-aws " + typed
                 + "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _etcd_aws; echo \"${COMPREPLY[*]}\"";

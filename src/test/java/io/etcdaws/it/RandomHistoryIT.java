@@ -61,7 +61,7 @@ class RandomHistoryIT extends WholeProgramTest {
     @ParameterizedTest
     @EnumSource(Etcd.class)
     void restoresRandomRevisionsWithTheSameKeysLeasesAndHash(Etcd version) throws Exception {
-        long seed = Long.getLong("lab.seed", 1) * 10 + version.ordinal();
+        long seed = Long.getLong("lab.seed", version.name().hashCode());
         Random random = new Random(seed);
         LabGroup group = groupOf(1, version).serving();
         LabNode node = group.node(0)
