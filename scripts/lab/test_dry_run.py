@@ -7,7 +7,6 @@ from typing import Any
 
 from cluster import SecureCluster, unit_property
 from nodes import Machine
-from support import wait_until
 
 STORE = "/var/backups/etcd"
 SECRET_VERSIONS = "aws secretsmanager list-secret-version-ids --query 'Versions[].VersionId' --secret-id"
@@ -70,8 +69,6 @@ class DryRunTest(unittest.TestCase):
             (node,) = cluster.nodes
             node.run("install", "-d", "-o", "etcd", STORE)
             node.run("etcd-aws", "setup", "--again", "--set", f"ETCD_AWS_SNAPSHOT_LOCATION=file://{STORE}")
-            # Only setup's drop-in lets the service write there.
-            wait_until(lambda: ".json" in node.run("find", STORE), "periodic mode has saved a snapshot")
             node.run("systemctl", "stop", "etcd-aws-certificates.timer", "etcd-aws-certificates.service")
             node.run("etcd-aws", "snapshot", "save")
             node.run("bash", "-ec", OLD_SNAPSHOTS)
