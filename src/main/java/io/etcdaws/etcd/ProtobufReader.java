@@ -69,11 +69,23 @@ public final class ProtobufReader {
 
     public ByteString bytes() throws IOException {
         byte[] bytes = new byte[Math.toIntExact(unread)];
-        if (in.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+        readBytes(bytes, 0, bytes.length);
+        return ByteString.fromArrayUnsafe(bytes);
+    }
+
+    /** Whether the field has bytes that were not read yet. */
+    boolean hasBytes() {
+        return unread > 0;
+    }
+
+    /** Reads the next of the field's bytes into an array, and returns how many. */
+    int readBytes(byte[] into, int from, int length) throws IOException {
+        int count = (int) Math.min(length, unread);
+        if (in.readNBytes(into, from, count) < count) {
             throw new EOFException("it ends within a message");
         }
-        unread = 0;
-        return ByteString.fromArrayUnsafe(bytes);
+        unread -= count;
+        return count;
     }
 
     /** The field as a message, which can be read until the next call of {@link #next}. */

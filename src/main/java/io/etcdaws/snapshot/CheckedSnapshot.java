@@ -1,6 +1,7 @@
 package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.files.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * A snapshot whose end is checked while it is read: its last 32 bytes must be the SHA-256 of everything before them. Otherwise the
  * read that reaches the end throws {@link DamagedSnapshot}.
  */
-final class CheckedSnapshot extends InputStream {
+final class CheckedSnapshot extends BulkInputStream {
     static final int HASH_BYTES = 32;
 
     /** A database is a multiple of this, which is how etcdutl knows whether a hash follows. */
@@ -65,12 +66,6 @@ final class CheckedSnapshot extends InputStream {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,12 +1,13 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.files.BulkInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.ZipException;
 
 /** Unpacks what Go's package compress/lzw writes for Gardener: codes of 9 to 12 bits, the lowest bit first, without a header. */
-final class Lzw extends InputStream {
+final class Lzw extends BulkInputStream {
     private static final int CLEAR = 256;
     private static final int END = 257;
     private static final int NARROWEST = 9;
@@ -36,12 +37,6 @@ final class Lzw extends InputStream {
 
     Lzw(InputStream packed) {
         this.packed = packed;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.files.BulkInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import software.amazon.awssdk.core.async.ResponsePublisher;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** Reads an object part by part; the next part is fetched while one is read. */
-final class S3Download extends InputStream {
+final class S3Download extends BulkInputStream {
     /** The HTTP client holds a whole answer, and the heap is small. */
     private static final int FETCHED_BYTES = 2 * 1024 * 1024;
 
@@ -65,12 +65,6 @@ final class S3Download extends InputStream {
 
     private Optional<S3Bucket.Call<Part>> fetch(ByteBuffer spare) {
         return fetched < size ? Optional.of(get(fetched, etag, spare)) : Optional.empty();
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

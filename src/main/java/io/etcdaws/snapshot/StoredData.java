@@ -1,5 +1,6 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.files.BulkInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Unpacks the data file of a stored snapshot, and no more of it than its description records. */
-final class StoredData extends InputStream {
+final class StoredData extends BulkInputStream {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final String name;
@@ -39,12 +40,6 @@ final class StoredData extends InputStream {
             packed.close();
             throw e instanceof EOFException || e instanceof ZipException ? DamagedSnapshot.ofCompressed(name, e) : e;
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.etcdaws.undo;
 
+import io.etcdaws.files.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -59,14 +60,8 @@ final class ScratchFile implements Closeable {
 
     private InputStream bytesFrom(long start) throws IOException {
         end.flush();
-        return new InputStream() {
+        return new BulkInputStream() {
             private long position = start;
-
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
 
             @Override
             public int read(byte[] into, int from, int length) throws IOException {

@@ -3,8 +3,8 @@ package io.etcdaws.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.etcdaws.files.BulkInputStream;
 import java.io.ByteArrayInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -25,8 +25,27 @@ class SnapshotStreamTest {
     }
 
     @Test
+    void readsABlobInPartsAndSkipsAllElse() throws IOException {
+        String withoutBlob = "00" + "00000004" + "0a020801";
+        String withVersion = "00" + "00000008" + "1a03616263" + "220133";
+        InputStream stream = new SnapshotStream(
+                new ByteArrayInputStream(HexFormat.of().parseHex(withoutBlob + withVersion + withoutBlob)));
+
+        assertEquals('a', stream.read());
+        assertEquals("bc", new String(stream.readAllBytes(), StandardCharsets.UTF_8));
+        assertEquals(-1, stream.read());
+    }
+
+    @Test
+    void refusesABlobThatIsLongerThanItsMessage() {
+        assertFails(
+                "it is no message of etcd",
+                new ByteArrayInputStream(HexFormat.of().parseHex("00" + "00000004" + "1a09616263")));
+    }
+
+    @Test
     void explainsAConnectionThatBreaks() {
-        InputStream reset = new FilterInputStream(InputStream.nullInputStream()) {
+        InputStream reset = new BulkInputStream() {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 throw new IOException(new StreamTcpException("Connection reset"));
