@@ -1,18 +1,13 @@
 package io.etcdaws.changes;
 
-import java.io.EOFException;
+import io.etcdaws.files.NamelessFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,13 +29,14 @@ final class Overflow extends OutputStream {
 
     private final Limits limits;
     private final List<byte[]> memory = new ArrayList<>();
+    private final NamelessFile file;
     private long inMemory;
-    private Optional<FileChannel> file = Optional.empty();
     private long onDisk;
     private boolean full;
 
     Overflow(Limits limits) {
         this.limits = limits;
+        this.file = new NamelessFile(limits.directory());
     }
 
     /** Whether the writer should end. What it still writes is kept in memory. */
@@ -64,26 +60,14 @@ final class Overflow extends OutputStream {
 
     private boolean moveToDisk() {
         try {
-            FileStore disk = Files.getFileStore(limits.directory());
-            if (disk.type().equals("tmpfs")
-                    || onDisk + inMemory > limits.diskBytes()
-                    || disk.getUsableSpace() - inMemory < limits.reserve()) {
+            if (onDisk + inMemory > limits.diskBytes() || file.freeBytes() - inMemory < limits.reserve()) {
                 return false;
             }
-            if (file.isEmpty()) {
-                file = Optional.of(FileChannel.open(
-                        Files.createTempFile(limits.directory(), "etcd-aws-changes-", ""),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE));
-            }
-            long end = onDisk;
             for (byte[] piece : memory) {
-                for (ByteBuffer rest = ByteBuffer.wrap(piece); rest.hasRemaining(); ) {
-                    end += file.get().write(rest, end);
-                }
+                file.append(ByteBuffer.wrap(piece));
             }
-            onDisk = end;
+            // Only now: after a failure, the bytes in memory count.
+            onDisk = file.size();
             memory.clear();
             inMemory = 0;
             return true;
@@ -98,10 +82,7 @@ final class Overflow extends OutputStream {
         ByteBuffer piece = ByteBuffer.allocate(64 * 1024);
         for (long at = 0; at < onDisk; at += piece.position()) {
             piece.clear().limit((int) Math.min(piece.capacity(), onDisk - at));
-            if (file.orElseThrow().read(piece, at) < 0) {
-                throw new EOFException("a temporary file in " + limits.directory() + " was cut off");
-            }
-            to.write(piece.array(), 0, piece.position());
+            to.write(piece.array(), 0, file.read(piece, at));
         }
         for (byte[] bytes : memory) {
             to.write(bytes);
@@ -110,8 +91,6 @@ final class Overflow extends OutputStream {
 
     void discard() throws IOException {
         memory.clear();
-        if (file.isPresent()) {
-            file.get().close();
-        }
+        file.close();
     }
 }
