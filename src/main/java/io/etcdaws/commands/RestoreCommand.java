@@ -11,6 +11,7 @@ import io.etcdaws.cli.Usage;
 import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.Settings;
 import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.config.TypedRevision;
 import io.etcdaws.config.TypedTime;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.ClusterId;
@@ -38,7 +39,7 @@ final class RestoreCommand implements Change<RestorePlan> {
             "With latest: go back to the state at this time, such as 2026-12-17T12:00:00Z or '2 hours ago'.");
 
     private static final Option<Long> REVISION =
-            Option.of("--revision", "N", UndoCommand::revision, "With latest: go back to the state at this revision.");
+            Option.of("--revision", "N", TypedRevision::parse, "With latest: go back to the state at this revision.");
 
     private static final Option<Boolean> REPLACE = Option.flag(
             "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.");

@@ -8,6 +8,7 @@ import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.config.TypedRevision;
 import io.etcdaws.config.TypedTime;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
@@ -37,7 +38,7 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
     private static final Option<Long> REVISION = Option.of(
             "--revision",
             "N",
-            UndoCommand::revision,
+            TypedRevision::parse,
             "As they were at this revision: one less than that of the mistake.");
 
     private static final Option<Boolean> DELETE_NEW =
@@ -69,13 +70,6 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
                 .withExample(
                         "undo /config/color --revision 4710",
                         "Take back what happened to one key from revision 4711 on.");
-    }
-
-    static long revision(String text) {
-        if (!text.matches("[1-9][0-9]{0,17}")) {
-            throw new IllegalArgumentException("'" + text + "' is not a revision, which is a number from 1");
-        }
-        return Long.parseLong(text);
     }
 
     @Override
