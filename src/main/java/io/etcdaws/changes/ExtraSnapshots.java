@@ -4,7 +4,10 @@ import io.etcdaws.etcd.ChangeSource;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,8 @@ final class ExtraSnapshots {
 
     /** Each is kept for a day, so clients that create users all the time must not cause too many. */
     private static final int MOST_PER_INTERVAL = 30;
+
+    private static final Duration LONGEST_AFTER_FAILURE = Duration.ofMinutes(1);
 
     private record Attempt(CompletableFuture<Optional<Snapshot>> saved, String because, OptionalLong users) {}
 
@@ -81,6 +86,8 @@ final class ExtraSnapshots {
         attempt = Optional.empty();
         if (last.saved().join().isEmpty()) {
             want(last.because());
+            nextAttempt = Collections.min(
+                    List.of(nextAttempt, parts.monotonic().instant().plus(LONGEST_AFTER_FAILURE)));
         } else if (last.users().isPresent()) {
             usersSaved = last.users();
         }

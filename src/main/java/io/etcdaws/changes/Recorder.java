@@ -7,6 +7,7 @@ import io.etcdaws.rules.backup.Backlog;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.rules.backup.RecorderTurn;
+import io.etcdaws.rules.backup.WatchProgress;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,9 +24,6 @@ final class Recorder {
 
     /** After a takeover, the store is already behind. */
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
-
-    /** A watch that lacks changes for so long, and sends none, is begun again. */
-    private static final Duration UNTIL_STALLED = Duration.ofSeconds(30);
 
     private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
 
@@ -58,12 +56,11 @@ final class Recorder {
     private Optional<Sealed> sealed = Optional.empty();
     private boolean recordsHere;
     private Duration behind = Duration.ZERO;
-    private long receivedBefore;
 
     // On the monotonic clock.
     private Instant nextSave = Instant.MIN;
     private Instant nextUserCheck = Instant.MIN;
-    private Instant lastProgress = Instant.MIN;
+    private WatchProgress progress = new WatchProgress(0, Instant.MIN);
 
     Recorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
@@ -96,14 +93,21 @@ final class Recorder {
     /** Saves the changes if that is due. This does not need the member, which may have ended. */
     void saveIfDue(ChangeSource member, RecorderTurn turn) throws IOException {
         Instant now = parts.monotonic().instant();
-        if (recording.isPresent() && !now.isBefore(nextSave)) {
+        if (recording.isPresent() && turn.differs()) {
+            // No other node stands in as long as this one saves in time.
+            log.warn("leaving the recording to another node, because this member's data differs from the majority's");
+            recordsHere = false;
+            close();
+        } else if (recording.isPresent() && !now.isBefore(nextSave)) {
             nextSave = now.plus(parts.interval());
-            Optional<ChangeFile> written = save(recording.get(), member, turn);
-            if (written.isPresent() && !turn.isFirst() && saved.hasRival(turn, written.get())) {
+            // If each save fails, no step comes as far as asking the member, and nothing would seem to wait.
+            sightings.saw(recording.get().received());
+            boolean written = save(recording.get(), member, turn);
+            if (written && !turn.isFirst() && saved.hasRival(turn)) {
                 log.info("another node records the changes again");
                 recordsHere = false;
                 close();
-            } else if (written.isPresent()) {
+            } else if (written) {
                 saved.limitBacklog();
             }
         }
@@ -118,7 +122,9 @@ final class Recorder {
         if (recording.isEmpty()) {
             standBy(member, ofMember, turn);
         }
-        extra.proceed(member);
+        if (!turn.differs()) {
+            extra.proceed(member);
+        }
         // Last, so that the changes are recorded even if this fails.
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
             extra.sawUsers(member.usersVersion());
@@ -126,8 +132,10 @@ final class Recorder {
         }
     }
 
-    private Optional<ChangeFile> save(Recording from, ChangeSource member, RecorderTurn turn) throws IOException {
-        Optional<ChangeFile> repeated = writeSealed();
+    /** Returns whether there was anything to write. */
+    private boolean save(Recording from, ChangeSource member, RecorderTurn turn) throws IOException {
+        boolean repeated = sealed.isPresent();
+        writeSealed();
         Optional<Batch> taken = from.take();
         if (taken.isEmpty()) {
             return repeated;
@@ -135,32 +143,25 @@ final class Recorder {
         Batch batch = taken.get();
         Optional<RecordedHash> hash = hashes.upTo(batch.last(), member);
         sealed = Optional.of(new Sealed(batch.seal(hash, extra.usersSaved().orElse(0), turn.rank()), batch));
-        return writeSealed();
+        writeSealed();
+        return true;
     }
 
-    private Optional<ChangeFile> writeSealed() throws IOException {
-        Optional<ChangeFile> file = sealed.map(Sealed::file);
+    private void writeSealed() throws IOException {
         if (sealed.isPresent()) {
             saved.write(sealed.get().file(), sealed.get().batch());
             sealed.get().batch().close();
             sealed = Optional.empty();
             sightings.forgetUpTo(saved.revision());
         }
-        return file;
     }
 
     private void supervise(Recording current, ChangeSource member, long ofMember, RecorderTurn turn)
             throws IOException {
         Optional<Exception> end = current.end();
-        long received = current.received();
         Instant now = parts.monotonic().instant();
-        if (received != receivedBefore) {
-            receivedBefore = received;
-            lastProgress = now;
-        }
-        boolean stalled = now.isAfter(lastProgress.plus(UNTIL_STALLED))
-                && sightings.since(received).compareTo(UNTIL_STALLED) > 0;
-        if (end.isEmpty() && !stalled) {
+        progress = progress.reaching(current.received(), now);
+        if (end.isEmpty() && !progress.hasStalled(sightings.since(progress.revision()), now)) {
             return;
         }
         save(current, member, turn);
@@ -205,8 +206,8 @@ final class Recorder {
                     turn.rank());
         }
         recording = Optional.of(Recording.start(member, cluster, saved.revision(), sightings, parts));
-        lastProgress = parts.monotonic().instant();
-        nextSave = lastProgress.plus(UNTIL_FIRST_SAVE);
+        progress = new WatchProgress(saved.revision(), parts.monotonic().instant());
+        nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
             log.info(
                     "recording the changes after revision {}{}",
@@ -223,7 +224,7 @@ final class Recorder {
     /** Saves what was received, before the process or its configuration ends. */
     void finish(ChangeSource member, RecorderTurn turn) throws IOException {
         try {
-            if (recording.isPresent()) {
+            if (recording.isPresent() && !turn.differs()) {
                 save(recording.get(), member, turn);
             }
         } finally {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,10 @@ final class SavedChanges {
     private final Snapshots snapshots;
     private final ChangeFiles files;
     private final ExtraSnapshots extra;
+
+    /** The last two files of the present recording: a rival may always save just after this node has looked. */
+    private final Deque<ChangeFile> own = new ArrayDeque<>();
+
     private Optional<ChangeFile> newest = Optional.empty();
 
     /** The revision of the newest snapshot when this node last looked; 0 if there was none. */
@@ -64,13 +70,14 @@ final class SavedChanges {
                 ? 0
                 : snapshots.find(id.get()).map(Snapshot::revision).orElse(0L);
         if (revision != snapshotRevision) {
+            bytesSinceSnapshot = Backlog.bytesAfter(bytesSinceSnapshot, snapshotRevision, revision, revision());
             snapshotRevision = revision;
-            bytesSinceSnapshot = 0;
         }
     }
 
     /** Takes over what the last recorder may have left undone. */
     void takeOver(long ofMember) throws IOException {
+        own.clear();
         if (revision() > ofMember) {
             String ahead = "the store has revision " + revision() + " of cluster " + files.cluster()
                     + ", but this member has only " + ofMember + ". If an earlier cluster had the same id, move "
@@ -105,6 +112,10 @@ final class SavedChanges {
         files.write(file, batch::copyTo);
         newest = Optional.of(file);
         bytesSinceSnapshot += batch.bytes();
+        own.add(file);
+        if (own.size() > 2) {
+            own.remove();
+        }
     }
 
     /** Asks for a snapshot if there are too many changes since the last one. */
@@ -141,9 +152,9 @@ final class SavedChanges {
         }
     }
 
-    /** Whether a node to which this one yields has saved some of the same changes, or later ones. */
-    boolean hasRival(RecorderTurn turn, ChangeFile own) throws IOException {
-        return files.lastAfter(own.first() - 1, file -> !file.equals(own) && turn.yieldsTo(file))
+    /** Whether a node to which this one yields has saved some of the changes that this one wrote last, or later ones. */
+    boolean hasRival(RecorderTurn turn) throws IOException {
+        return files.lastAfter(own.element().first() - 1, file -> !own.contains(file) && turn.yieldsTo(file))
                 .isPresent();
     }
 }

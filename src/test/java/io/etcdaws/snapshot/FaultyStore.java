@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** A directory whose clock and failures a test sets. */
-final class FaultyStore implements SnapshotStore {
-    interface Step {
+public final class FaultyStore implements SnapshotStore {
+    public interface Step {
         void before(String name) throws IOException;
     }
 
-    Supplier<Instant> clock = Instant::now;
-    Step create = name -> {};
+    public Supplier<Instant> clock = Instant::now;
+    public Step create = name -> {};
     Step delete = name -> {};
     private final SnapshotStore files;
 
-    FaultyStore(Path directory) {
+    public FaultyStore(Path directory) {
         files = new DirectoryStore(directory);
     }
 
     /** Fails the next upload of a file with this ending. */
-    void failOnce(String ending, IOException failure) {
+    public void failOnce(String ending, IOException failure) {
         create = name -> {
             if (name.endsWith(ending)) {
                 create = next -> {};
@@ -37,7 +37,7 @@ final class FaultyStore implements SnapshotStore {
     }
 
     /** A member whose database has this content. */
-    static MemberSnapshot member(long revision, byte[] content) {
+    public static MemberSnapshot member(long revision, byte[] content) {
         byte[] hash = CheckedSnapshot.sha256Digest().digest(content);
         InputStream data = new ByteArrayInputStream(ByteBuffer.allocate(content.length + hash.length)
                 .put(content)

@@ -22,6 +22,13 @@ public final class Backlog {
         return revisions > MOST_REVISIONS_TO_REPLAY || bytes > MOST_BYTES_TO_REPLAY;
     }
 
+    /** About how many of the bytes since a snapshot follow a later one, which the recorder has noticed only now. */
+    public static long bytesAfter(long bytes, long ofEarlier, long ofLater, long saved) {
+        return ofEarlier < ofLater && ofLater < saved
+                ? (long) ((double) bytes * (saved - ofLater) / (saved - ofEarlier))
+                : 0;
+    }
+
     /** The last revision of a gap that begins after {@code saved}. A snapshot that is newer ends it; otherwise the next one will. */
     public static long endOfGap(long saved, long ofNewestSnapshot, long ofMember) {
         return ofNewestSnapshot > saved ? ofNewestSnapshot : ofMember;

@@ -12,15 +12,19 @@ import java.time.Duration;
  *
  * @param rank how many nodes come before this one
  * @param eligible whether this node has a member that can be watched
+ * @param differs whether its member's data differs from that of the majority. Then its changes may be wrong, too
  */
-public record RecorderTurn(int rank, boolean eligible) {
+public record RecorderTurn(int rank, boolean eligible, boolean differs) {
     private static final Duration FOR_AN_UPLOAD = Duration.ofSeconds(2);
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 
     /** The turn of the node that has observed this. */
     public static RecorderTurn of(Observation seen, Agreement agreement) {
         SnapshotTurn turn = SnapshotTurn.of(seen, agreement);
-        return new RecorderTurn(turn.rank(), turn.eligible());
+        return new RecorderTurn(
+                turn.rank(),
+                turn.eligible(),
+                seen.identity().filter(agreement::differs).isPresent());
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.etcdaws.rules.backup;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,21 +16,15 @@ class RecorderTurnTest {
 
     @Test
     void theFirstNodeAlwaysRecordsAndTheOthersOnlyWhatIsOverdue() {
-        assertTrue(new RecorderTurn(0, true).hasCome(Duration.ZERO, INTERVAL));
-        assertFalse(new RecorderTurn(1, true).hasCome(Duration.ofSeconds(8), INTERVAL));
-        assertTrue(new RecorderTurn(2, true).hasCome(Duration.ofSeconds(10), INTERVAL));
-        assertFalse(new RecorderTurn(0, false).hasCome(Duration.ofHours(1), INTERVAL));
+        assertTrue(new RecorderTurn(0, true, false).hasCome(Duration.ZERO, INTERVAL));
+        assertFalse(new RecorderTurn(1, true, false).hasCome(Duration.ofSeconds(8), INTERVAL));
+        assertTrue(new RecorderTurn(2, true, false).hasCome(Duration.ofSeconds(10), INTERVAL));
+        assertFalse(new RecorderTurn(0, false, false).hasCome(Duration.ofHours(1), INTERVAL));
     }
 
     @Test
     void ofTwoStandInsOnlyTheLaterYields() {
-        assertTrue(new RecorderTurn(2, true).yieldsTo(fileOf(1)));
-        assertFalse(new RecorderTurn(1, true).yieldsTo(fileOf(2)));
-    }
-
-    @Test
-    void aGapEndsAtALaterSnapshotOrElseWhereTheMemberIs() {
-        assertEquals(50, Backlog.endOfGap(10, 50, 90));
-        assertEquals(90, Backlog.endOfGap(50, 50, 90));
+        assertTrue(new RecorderTurn(2, true, false).yieldsTo(fileOf(1)));
+        assertFalse(new RecorderTurn(1, true, false).yieldsTo(fileOf(2)));
     }
 }

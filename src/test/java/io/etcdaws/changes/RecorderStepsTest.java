@@ -1,0 +1,303 @@
+package io.etcdaws.changes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.Samples;
+import io.etcdaws.changes.RecordingCluster.Program;
+import io.etcdaws.etcd.FakeChangeSource;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.rules.backup.ChangeFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RecorderStepsTest {
+    private final RecordingCluster cluster;
+    private final FakeChangeSource etcd;
+
+    RecorderStepsTest(@TempDir Path directory) throws IOException {
+        cluster = new RecordingCluster(directory);
+        etcd = cluster.etcd;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void failUploads() {
+        cluster.store.create = name -> {
+            throw new IOException("the bucket is down");
+        };
+    }
+
+    private void allowUploads() {
+        cluster.store.create = name -> {};
+    }
+
+    private List<Integer> ranksAfter(long revision) throws IOException {
+        return cluster.saved().stream()
+                .filter(it -> it.last() > revision)
+                .map(ChangeFile::rank)
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void oneNodeSavesAFileInEachIntervalAndNothingWhileTheClusterIsIdle() throws IOException {
+        Stream.of("a", "b", "c").forEach(cluster::start);
+        cluster.idle(60);
+        assertEquals(List.of(), cluster.saved());
+
+        long last = cluster.busy(60);
+        cluster.idle(5);
+        assertEquals(last, cluster.restorableFrom(1));
+        cluster.idle(600);
+
+        assertEquals(13, cluster.saved().size());
+        assertEquals(List.of(0), ranksAfter(0));
+        assertEquals(List.of(1L), cluster.snapshotRevisions());
+    }
+
+    /** The first node dies at different moments of its interval and of the other's steps. */
+    @ParameterizedTest
+    @CsvSource({"b, 0", "b, 1900", "b, 2100", "b, 4400", "b, 5600", "b, 8100", "c, 0", "c, 600", "c, 2100", "c, 5600"})
+    void anotherNodeSavesEachChangeWithin15Seconds(String other, long millis) throws IOException {
+        Program first = cluster.start("a");
+        cluster.start(other);
+        cluster.run(Duration.ofSeconds(20).plusMillis(millis), 1);
+        first.kill();
+        long lost = cluster.restorableFrom(1) + 1;
+        Duration age = Duration.ofMillis(100 * (etcd.write(0) - lost + 1));
+
+        cluster.run(Duration.ofSeconds(15).minus(age), 1);
+
+        assertTrue(cluster.restorableFrom(1) >= lost, cluster.saved()::toString);
+    }
+
+    /** The stand-in saves each file just before the first node saves the same changes. */
+    @Test
+    void onlyOneNodeStandsInAndItYieldsWhenTheFirstIsBack() throws IOException {
+        Program first = cluster.start("a");
+        Program second = cluster.start("b");
+        cluster.start("c");
+        cluster.busy(20);
+        first.stop();
+        long takenOver = cluster.busy(30);
+        cluster.busy(30);
+        assertEquals(List.of(1), ranksAfter(takenOver));
+
+        cluster.start("a");
+        long back = cluster.busy(15);
+        long last = cluster.busy(30);
+        cluster.idle(5);
+
+        assertFalse(second.state.recordsHere());
+        assertEquals(List.of(0), ranksAfter(back));
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void aNodeWhoseDataDiffersLeavesTheRecordingToTheNext() throws IOException {
+        Program first = cluster.start("a");
+        cluster.start("b");
+        long good = cluster.busy(20);
+
+        first.agreement = new Agreement(Agreement.Verdict.DIFFERS, first.seen.identity(), Optional.empty(), List.of());
+        long last = cluster.busy(30);
+        cluster.idle(5);
+
+        assertEquals(List.of(1), ranksAfter(good));
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void saysHowFarItIsBehindWhileTheStoreFailsAndLosesNothing(int interval) throws IOException {
+        cluster.interval = Duration.ofSeconds(interval);
+        Program program = cluster.start("a");
+        cluster.busy(10);
+        cluster.idle(10);
+
+        failUploads();
+        long last = cluster.busy(120);
+        assertEquals("the bucket is down", program.state.failure().orElseThrow().reason());
+        assertTrue(program.state.behind().toSeconds() > 110, program.state::toString);
+        etcd.compact();
+        allowUploads();
+        cluster.idle(6);
+
+        assertEquals(last, cluster.restorableFrom(1));
+        assertEquals(Optional.empty(), program.state.failure());
+        assertEquals(Duration.ZERO, program.state.behind());
+    }
+
+    @Test
+    void readsFromEtcdAgainWhatDidNotFitWhileTheStoreFailed() throws IOException {
+        cluster.limits = new Overflow.Limits(100_000, cluster.limits.directory(), 0, 0);
+        cluster.start("a");
+        cluster.busy(10);
+
+        failUploads();
+        cluster.run(Duration.ofSeconds(20), 150);
+        allowUploads();
+        cluster.idle(20);
+
+        assertTrue(etcd.watchesBegun() > 1, "the first watch has ended");
+        assertEquals(etcd.write(0), cluster.restorableFrom(1));
+    }
+
+    @Test
+    void recordsAGapIfEtcdHasCompactedWhatDidNotFitAndEndsItWithASnapshot() throws IOException {
+        cluster.limits = new Overflow.Limits(100_000, cluster.limits.directory(), 0, 0);
+        cluster.start("a");
+        failUploads();
+        cluster.run(Duration.ofSeconds(20), 150);
+        etcd.compact();
+        long compacted = etcd.write(0);
+
+        allowUploads();
+        cluster.idle(20);
+        long last = cluster.busy(1);
+        cluster.idle(5);
+
+        ChangeFile gap = cluster.files.lastAfter(0, ChangeFile::gap).orElseThrow();
+        assertEquals(List.of(cluster.restorableFrom(1) + 1, compacted), List.of(gap.first(), gap.last()));
+        assertEquals(List.of(1L, compacted), cluster.snapshotRevisions());
+        assertEquals(last, cluster.restorableFrom(compacted));
+    }
+
+    @Test
+    void savesASnapshotInsteadOfCatchingUpALongWay() throws IOException {
+        long far = etcd.write(100_001);
+
+        cluster.start("a");
+        cluster.idle(5);
+
+        assertEquals(
+                "reading that many would slow etcd down",
+                cluster.files.reasonOf(cluster.saved().get(0)));
+        assertEquals(List.of(1L, far), cluster.snapshotRevisions());
+    }
+
+    @Test
+    void savesOneSnapshotWhenAReplayWouldBeSlowAndGoesOnRecording() throws IOException {
+        cluster.start("a");
+        cluster.idle(1);
+        etcd.write(250_000);
+        cluster.idle(10);
+        assertEquals(List.of(1L), cluster.snapshotRevisions());
+
+        long tooMany = etcd.write(1);
+        cluster.idle(10);
+        long last = cluster.busy(120);
+        cluster.idle(5);
+
+        assertEquals(List.of(1L, tooMany), cluster.snapshotRevisions());
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void savesASnapshotWhenTheUsersChangeButNotMoreThanThirtyInAnInterval() throws IOException {
+        cluster.start("a");
+        cluster.idle(1);
+        etcd.usersVersion++;
+        cluster.idle(15);
+        assertEquals(2, cluster.snapshotRevisions().size());
+
+        etcd.usersVersion++;
+        cluster.idle(45);
+        assertEquals(2, cluster.snapshotRevisions().size());
+        cluster.idle(600);
+        assertEquals(3, cluster.snapshotRevisions().size());
+    }
+
+    @Test
+    void theNextRecorderSavesTheSnapshotForUsersThatChangedMeanwhile() throws IOException {
+        Program first = cluster.start("a");
+        cluster.start("b");
+        cluster.busy(10);
+        first.kill();
+
+        etcd.usersVersion++;
+        cluster.busy(30);
+
+        assertEquals(2, cluster.snapshotRevisions().size());
+    }
+
+    @Test
+    void triesAFailedSnapshotAgainAfterAMinuteAlsoIfSnapshotsAreRare() throws IOException {
+        cluster.snapshotInterval = Duration.ofDays(1);
+        cluster.store.failOnce(".db.gz", new IOException("the bucket is down"));
+        long far = etcd.write(100_001);
+
+        cluster.start("a");
+        cluster.idle(55);
+        assertEquals(List.of(1L), cluster.snapshotRevisions());
+        cluster.idle(15);
+
+        assertEquals(List.of(1L, far), cluster.snapshotRevisions());
+    }
+
+    @Test
+    void beginsAStalledWatchAgainButNotAnIdleOne() throws IOException {
+        cluster.start("a");
+        cluster.busy(10);
+        cluster.idle(120);
+        etcd.stallWatches();
+        long last = cluster.busy(30);
+        assertEquals(1, etcd.watchesBegun());
+
+        cluster.idle(6);
+
+        assertEquals(2, etcd.watchesBegun());
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void savesWhatItHasReceivedAfterTheMemberHasEnded() throws IOException {
+        cluster.start("a");
+        long last = cluster.busy(4);
+
+        etcd.isDown = true;
+        cluster.idle(5);
+
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void aPlannedStopSavesTheFileThatTheStoreRefusedAndAllAfterIt() throws IOException {
+        Program program = cluster.start("a");
+        cluster.busy(3);
+        failUploads();
+        long last = cluster.busy(4);
+        allowUploads();
+        etcd.isDown = true;
+
+        program.stop();
+
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void recordsNothingIfTheStoreIsAheadOfTheMember() throws IOException {
+        cluster.files.writeGap(new ChangeFile(2, 900, Samples.T0, 0, true), "of an earlier cluster");
+        Program program = cluster.start("a");
+
+        cluster.busy(10);
+
+        assertEquals(1, cluster.saved().size());
+        assertTrue(program.state.failure().orElseThrow().reason().startsWith("the store has revision 900"));
+    }
+}

@@ -1,0 +1,143 @@
+package io.etcdaws.changes;
+
+import io.etcdaws.HandClock;
+import io.etcdaws.Samples;
+import io.etcdaws.etcd.FakeChangeSource;
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.rules.backup.RecorderState;
+import io.etcdaws.rules.membership.Scene;
+import io.etcdaws.snapshot.ChangeFiles;
+import io.etcdaws.snapshot.FaultyStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
+final class RecordingCluster implements AutoCloseable {
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    final FakeChangeSource etcd = new FakeChangeSource();
+    final HandClock clock = new HandClock();
+    final FaultyStore store;
+    final Snapshots snapshots;
+    final ChangeFiles files;
+    Duration interval = Duration.ofSeconds(5);
+    Duration snapshotInterval = Duration.ofMinutes(30);
+    Overflow.Limits limits;
+
+    private final Path directory;
+    private final List<Program> running = new ArrayList<>();
+
+    /** Periodic mode on one node. */
+    final class Program {
+        final Observation seen;
+        final RecorderSteps steps;
+        Agreement agreement = Agreement.UNKNOWN;
+        RecorderState state = new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty());
+        private Instant nextStep = clock.instant();
+
+        private Program(String node) {
+            seen = observationOf(node);
+            steps = new RecorderSteps(parts(() -> agreement, told -> state = told), Runnable::run, limits);
+        }
+
+        /** It takes no more steps, and saves nothing. */
+        void kill() {
+            nextStep = Instant.MAX;
+        }
+
+        void stop() {
+            running.remove(this);
+            steps.finish(seen);
+        }
+    }
+
+    RecordingCluster(Path directory) throws IOException {
+        this.directory = directory;
+        store = new FaultyStore(directory.resolve("store"));
+        store.clock = clock::instant;
+        snapshots = Snapshots.of(store, observationOf("a").group().name());
+        files = snapshots.changesOf(Samples.CLUSTER);
+        limits = new Overflow.Limits(16 * 1024 * 1024, directory, 0, 0);
+        snapshots.saveFrom(etcd::snapshot, clock.instant(), clock.instant());
+        clock.forward(Duration.ofSeconds(1));
+    }
+
+    static Observation observationOf(String node) {
+        return Scene.running(node, "a voter", "b voter", "c leader").observation();
+    }
+
+    ChangeRecorder.Parts parts(Supplier<Agreement> agreement, Consumer<RecorderState> state) {
+        return new ChangeRecorder.Parts(
+                seen -> store, seen -> etcd, agreement, interval, snapshotInterval, clock, clock, state);
+    }
+
+    Program start(String node) {
+        Program program = new Program(node);
+        running.add(program);
+        return program;
+    }
+
+    /** Lets time pass without a write. */
+    void idle(long seconds) {
+        run(Duration.ofSeconds(seconds), 0);
+    }
+
+    /** Lets time pass with ten writes a second, and returns the last revision. */
+    long busy(long seconds) {
+        run(Duration.ofSeconds(seconds), 1);
+        return etcd.write(0);
+    }
+
+    void run(Duration time, int writesPerTick) {
+        for (long ticks = time.dividedBy(TICK); ticks > 0; ticks--) {
+            etcd.write(writesPerTick);
+            for (Program program : running) {
+                etcd.awaitWatchesRead();
+                if (!program.nextStep.isAfter(clock.instant())) {
+                    program.nextStep = clock.instant().plus(program.steps.step(program.seen));
+                }
+            }
+            etcd.awaitWatchesRead();
+            clock.forward(TICK);
+        }
+    }
+
+    List<ChangeFile> saved() throws IOException {
+        List<ChangeFile> all = new ArrayList<>();
+        files.visitAfter(0, all::add);
+        return all;
+    }
+
+    /** The revision that a restore reaches from an earlier one. It reads and checks each file. */
+    long restorableFrom(long revision) throws IOException {
+        Path copies = Files.createTempDirectory(directory, "copies");
+        return FetchedChanges.from(files, revision, Moment.LATEST, Long.MAX_VALUE, copies)
+                .revision();
+    }
+
+    /** The oldest first. */
+    List<Long> snapshotRevisions() throws IOException {
+        return snapshots.catalog().readable().stream()
+                .map(Snapshot::revision)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running).forEach(Program::stop);
+    }
+}

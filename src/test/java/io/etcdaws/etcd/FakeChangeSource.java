@@ -1,0 +1,184 @@
+package io.etcdaws.etcd;
+
+import io.etcdaws.Samples;
+import io.etcdaws.files.BulkInputStream;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.snapshot.FaultyStore;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.util.ByteString;
+import org.awaitility.Awaitility;
+
+/** A member whose every revision writes one key. Its watches speak etcd's protocol. */
+public final class FakeChangeSource implements ChangeSource {
+    private static final int REVISIONS_PER_ANSWER = 1000;
+
+    public boolean isDown;
+    public long usersVersion;
+
+    private final List<Answers> watches = new ArrayList<>();
+    private long revision = 1;
+    private long compacted;
+
+    /** Returns the last revision. */
+    public synchronized long write(long revisions) {
+        revision += revisions;
+        notifyAll();
+        return revision;
+    }
+
+    /** Deletes the history before the present revision. */
+    public synchronized void compact() {
+        compacted = revision;
+    }
+
+    /** The watches that exist now stay open, but send nothing more. */
+    public synchronized void stallWatches() {
+        watches.forEach(it -> it.stalled = true);
+    }
+
+    public synchronized int watchesBegun() {
+        return watches.size();
+    }
+
+    /** Waits until each watch's reader has dealt with all that it will get. */
+    public void awaitWatchesRead() {
+        if (!areWatchesRead()) {
+            Awaitility.await("the watches to be read")
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(this::areWatchesRead);
+        }
+    }
+
+    private synchronized boolean areWatchesRead() {
+        return watches.stream().allMatch(Answers::isRead);
+    }
+
+    /** What a watch throws if its revision is gone. */
+    public static Watch.Compacted compactedAt(long revision) {
+        return new Watch.Compacted(revision);
+    }
+
+    @Override
+    public synchronized Position position() {
+        if (isDown) {
+            throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "connection refused");
+        }
+        return new Position(Samples.CLUSTER, revision);
+    }
+
+    @Override
+    public synchronized Watch watch(ClusterId cluster, long first) {
+        Answers answers = new Answers(first);
+        watches.add(answers);
+        return new Watch(answers, cluster);
+    }
+
+    @Override
+    public OptionalLong timeToLive(long lease) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public long usersVersion() {
+        return usersVersion;
+    }
+
+    @Override
+    public CompletionStage<HttpEtcdClient.KeysHash> hash(long upTo) {
+        return CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
+    }
+
+    @Override
+    public MemberSnapshot snapshot() {
+        return FaultyStore.member(position().revision(), new byte[0]);
+    }
+
+    private static ByteBuffer frame(ProtobufWriter answer) {
+        return ByteBuffer.allocate(1 + Integer.BYTES + answer.size())
+                .put((byte) 0)
+                .putInt(answer.size())
+                .put(answer.toBytes())
+                .flip();
+    }
+
+    /** The bytes of one watch. The member's monitor guards it. */
+    private final class Answers extends BulkInputStream {
+        private ByteBuffer unread = frame(new ProtobufWriter().number(3, 1));
+        private long next;
+        private boolean stalled;
+        private boolean waits;
+        private boolean closed;
+        private Thread reader = Thread.currentThread();
+
+        Answers(long first) {
+            next = first;
+        }
+
+        boolean isRead() {
+            return closed || !reader.isAlive() || (waits && !hasNews());
+        }
+
+        private boolean hasNews() {
+            return !stalled && next <= revision;
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws IOException {
+            synchronized (FakeChangeSource.this) {
+                reader = Thread.currentThread();
+                if (!unread.hasRemaining()) {
+                    awaitNews();
+                    unread = frame(next < compacted ? new ProtobufWriter().number(5, compacted) : events());
+                }
+                int count = Math.min(length, unread.remaining());
+                unread.get(into, from, count);
+                return count;
+            }
+        }
+
+        private void awaitNews() throws IOException {
+            waits = true;
+            try {
+                while (!closed && !hasNews()) {
+                    FakeChangeSource.this.wait();
+                }
+            } catch (InterruptedException e) {
+                throw new InterruptedIOException();
+            }
+            waits = false;
+            if (closed) {
+                throw new IOException("closed");
+            }
+        }
+
+        private ProtobufWriter events() {
+            ProtobufWriter answer = new ProtobufWriter();
+            for (long end = Math.min(revision + 1, next + REVISIONS_PER_ANSWER); next < end; next++) {
+                ProtobufWriter key = new ProtobufWriter()
+                        .bytes(1, ByteString.fromString("key"))
+                        .number(3, next)
+                        .number(4, 1)
+                        .bytes(5, ByteString.fromString(Long.toHexString(next * 0x9e3779b97f4a7c15L)));
+                answer.message(11, new ProtobufWriter().message(2, key));
+            }
+            return answer;
+        }
+
+        @Override
+        public void close() {
+            synchronized (FakeChangeSource.this) {
+                closed = true;
+                FakeChangeSource.this.notifyAll();
+            }
+        }
+    }
+}
