@@ -15,10 +15,10 @@ public record Backup(Snapshots all, ClusterId cluster) {
         return all.changesOf(cluster);
     }
 
-    /** Those that can be read, the newest first. */
+    /** Those that can be read and are not suspect, the newest first. */
     List<Snapshot> snapshots() throws IOException {
         return all.catalog().readable().stream()
-                .filter(it -> it.id().cluster().equals(cluster))
+                .filter(it -> it.id().cluster().equals(cluster) && !it.isSuspect())
                 .toList();
     }
 

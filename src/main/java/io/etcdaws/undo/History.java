@@ -95,13 +95,22 @@ public final class History {
         }
         while (listed < present) {
             try {
-                etcd.readChanges(listed + 1, present, change -> add(change, Optional.empty()));
+                readAfter(listed, present, etcd);
                 listed = present;
             } catch (Watch.Compacted e) {
                 note("changes are missing here: " + e.getMessage());
                 listed = e.revision();
             }
         }
+    }
+
+    /** Begins one revision early: if the first one is where etcd has compacted, some versions leave out its deletions. */
+    private void readAfter(long revision, long last, KeySpace etcd) throws IOException {
+        etcd.readChanges(revision, last, change -> {
+            if (change.revision() > revision) {
+                add(change, Optional.empty());
+            }
+        });
     }
 
     private void add(KeyChange change, Optional<Instant> at) {

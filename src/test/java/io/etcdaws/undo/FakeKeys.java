@@ -1,6 +1,7 @@
 package io.etcdaws.undo;
 
 import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.FakeChangeSource;
 import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.etcd.KeySpace;
 import io.etcdaws.etcd.Watch;
@@ -77,8 +78,13 @@ final class FakeKeys implements KeySpace {
 
     @Override
     public void readChanges(long first, long last, Watch.Listener listener) throws IOException {
+        if (first < compacted) {
+            throw FakeChangeSource.compactedAt(compacted);
+        }
         for (KeyChange change : changes) {
-            if (first <= change.revision() && change.revision() <= last) {
+            // As in some versions of etcd.
+            boolean isGone = change.revision() == compacted && change.isDeletion();
+            if (first <= change.revision() && change.revision() <= last && !isGone) {
                 listener.changed(change);
             }
         }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -150,6 +151,32 @@ class RecordedTimesTest {
 
         save(3, 12);
         assertUnknown(1, "cluster c1, and undo cannot go back behind a restore");
+    }
+
+    @Test
+    void readsNoKeysFromASuspectSnapshot() throws IOException {
+        describeSnapshot(CLUSTER, 5);
+        Files.writeString(store.resolve("etcd/" + CLUSTER + "/suspect-2026-01-01T000500Z.txt"), "");
+        etcd.compacted = 12;
+        List<String> progress = new ArrayList<>();
+        Past.Reader reader = new Past.Reader(etcd, Optional.of(backup), FakeKeys.prefix("/a/"), scratch, progress::add);
+
+        assertThrows(CommandFailed.class, () -> reader.read(5));
+
+        assertEquals(List.of("etcd has compacted revision 5; reading snapshot c2/2026-01-01T000200Z"), progress);
+    }
+
+    @Test
+    void theHistoryDoesNotHideADeletionAtWhichEtcdHasCompacted() throws IOException {
+        save(3, 12);
+        etcd.delete("/a/2");
+        etcd.compacted = etcd.revision();
+        etcd.put("/a/later", "secret");
+
+        assertEquals(
+                "(the recorded changes begin after revision 2) 12"
+                        + " (changes are missing here: etcd has compacted its history up to revision 13) 14?",
+                history(12));
     }
 
     @Test
