@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.etcdaws.changes.FetchedChanges;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.ClusterId;
@@ -145,6 +148,50 @@ class ContinuousBackupIT extends WholeProgramTest {
         assertSays(etcdctl(next, "lease timetolive --user root:secret " + lease), "granted with TTL(3000s)");
         assertSays(etcdctl(next, "user list --user root:secret"), "later");
         assertNotEquals(0, next.etcdctl("get", "busy").exitCode());
+    }
+
+    @Test
+    @Tag("s3-server")
+    void aPlannedStopSavesTheLastChangesForHistoryUndoAndAnotherGroup() throws IOException {
+        S3Server.start();
+        LabGroup group = groupOf(1);
+        LabNode node = S3Server.use(backedUp(group.node(0)), "stopped").with("ETCD_AWS_CHANGES_INTERVAL", "1h");
+        group.serving();
+        KeyClient etcd = new KeyClient(node);
+        Repeater writes = Repeater.start(Duration.ofMillis(100), () -> etcd.write("busy", "yes"));
+        Processes.Running program = periodicMode(node);
+        try (SnapshotStore store = S3Server.store("stopped", S3Server.URL)) {
+            // The next file is due in an hour.
+            awaitSaved(Snapshots.of(store, group.name()).changesOf(ClusterId.parseHex(LabGroup.clusterId(node))), 2);
+        }
+        writes.stop();
+        long good = etcd.write("key", "good");
+        long deleted = KeyClient.revisionIn(etcd.call("kv/deleterange", KeyClient.range("key", "kez")));
+        etcdctl(node, "compact --physical " + deleted);
+        program.process().destroy();
+        program.await(LabNode.LIMIT).succeeded();
+
+        JsonArray changes = json(node, "history key --values").getAsJsonArray("changes");
+        assertEquals(2, changes.size(), changes::toString);
+        assertSays(changes.get(0).toString(), "\"revision\":" + good, "\"value\":\"good\"");
+        assertSays(changes.get(1).toString(), "\"at\":", "\"deleted\":1");
+        assertSays(
+                json(node, "undo key --yes --revision " + good).toString(),
+                "and the recorded changes",
+                "\"written\":1",
+                "--revision " + deleted + " --delete-new");
+        assertEquals("key\ngood\n", etcdctl(node, "get key"));
+
+        LabNode next = S3Server.use(loseAll(group), "elsewhere");
+        String url = S3Server.location("stopped/" + group.name());
+        assertSays(restore(next, url).succeeded(), "recorded revisions, up to revision " + deleted);
+        assertSays(restore(next, url + " --revision " + good).succeeded(), "up to revision " + good);
+    }
+
+    private static JsonObject json(LabNode node, String arguments) {
+        return JsonParser.parseString(
+                        node.run((arguments + " --output json").split(" ", -1)).succeeded())
+                .getAsJsonObject();
     }
 
     private static String etcdctl(LabNode node, String arguments) {
