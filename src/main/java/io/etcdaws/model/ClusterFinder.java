@@ -35,6 +35,13 @@ public final class ClusterFinder {
         return healthy.isEmpty() ? findWithoutQuorum(answers, peers) : findWithQuorum(healthy, peers);
     }
 
+    /** The same, but a cluster that has a leader counts as serving although it has the alarm CORRUPT. */
+    public static FoundClusters findApartFromAlarm(Observation observation) {
+        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
+        peers.replaceAll((address, state) -> state instanceof Serving serving ? serving.apartFromAlarm() : state);
+        return find(observation.with(peers));
+    }
+
     /**
      * The clusters on the group's own addresses, except replaced ones. Until the replacement has formed, the old
      * cluster may still return.

@@ -137,7 +137,7 @@ record DataInvariants(Simulation world) {
 
         @Override
         void committed(SimulatedEtcd leader, Entry entry) {
-            if (world.isOfGroup(leader) && !world.api.hasAlarm()) {
+            if (world.isOfGroup(leader)) {
                 commits.add(world.time.now());
             }
         }

@@ -142,10 +142,6 @@ final class EtcdApi {
         alarm = raised;
     }
 
-    boolean hasAlarm() {
-        return alarm;
-    }
-
     /** Whether a lock may have been refused since that moment. */
     boolean fullSince(long moment) {
         return full || alarm || fullAt >= moment;

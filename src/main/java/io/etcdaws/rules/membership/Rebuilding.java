@@ -1,6 +1,5 @@
 package io.etcdaws.rules.membership;
 
-import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
@@ -16,9 +15,7 @@ import io.etcdaws.model.Self;
 import io.etcdaws.rules.membership.Decision.ChangeMembership;
 import io.etcdaws.rules.membership.Decision.TransferLeadership;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -53,10 +50,7 @@ public final class Rebuilding {
         this.observation = observation;
         this.policy = policy;
         // etcd's alarm CORRUPT only ends when the member is gone.
-        Map<Address, PeerState> peers = new HashMap<>(observation.peers());
-        peers.replaceAll(
-                (address, state) -> state instanceof PeerState.Serving serving ? serving.apartFromAlarm() : state);
-        this.cluster = ClusterFinder.find(observation.with(peers))
+        this.cluster = ClusterFinder.findApartFromAlarm(observation)
                 .withQuorum()
                 .filter(view -> view.id().equals(flaw.of().cluster()));
     }

@@ -57,8 +57,9 @@ public final class Restoring {
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
             return Optional.empty();
         }
-        if (found.serves() && !restore.get().replace()) {
-            return Optional.of(cancel(tag.get(), found, observation));
+        FoundClusters old = findOld(tag.get(), observation);
+        if (old.serves() && !restore.get().replace()) {
+            return Optional.of(cancel(tag.get(), old, observation));
         }
         String cluster = tag.get().cluster();
         if (observation.isSelf(restore.get().on())) {
@@ -79,6 +80,12 @@ public final class Restoring {
                 .or(() -> OwnData.refuseCopiedData(observation))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));
+    }
+
+    /** The alarm CORRUPT does not make a cluster lost. A restored cluster may have that alarm, too, from its snapshot. */
+    private static FoundClusters findOld(ClusterTag tag, Observation observation) {
+        FoundClusters found = ClusterFinder.findApartFromAlarm(observation);
+        return found.serving().filter(tag::names).isPresent() ? ClusterFinder.find(observation) : found;
     }
 
     private static Decision cancel(ClusterTag tag, FoundClusters found, Observation observation) {
@@ -185,6 +192,12 @@ public final class Restoring {
             return Optional.of(refuse(
                     "nothing needs to be restored. To go back in time and lose all later writes, add --replace",
                     "the group's cluster serves with quorum"));
+        }
+        if (ClusterFinder.findApartFromAlarm(observation).serves()) {
+            return Optional.of(refuse(
+                    "periodic mode rebuilds the member whose data differs, and ends the alarm; see etcd-aws doctor."
+                            + " To replace the cluster and lose all later writes, add --replace",
+                    "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving"));
         }
         Optional<UnreadableMembers> running = UnreadableMembers.in(observation)
                 .filter(it -> it.mayBeQuorumOf(observation.group().expected().size()));
@@ -393,7 +406,7 @@ public final class Restoring {
         if (!isUnderWayHere(restored, observation)) {
             return new Start(Start.Kind.UNTAGGED, List.of());
         }
-        Optional<ClusterTag> before = cancelled(tag.get(), ClusterFinder.find(observation));
+        Optional<ClusterTag> before = cancelled(tag.get(), findOld(tag.get(), observation));
         if (before.isPresent() && !restore.get().replace()) {
             return new Start(Start.Kind.CANCELLED, List.of(), before);
         }

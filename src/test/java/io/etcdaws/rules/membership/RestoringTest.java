@@ -126,6 +126,32 @@ class RestoringTest {
     }
 
     @Test
+    void replacesAClusterUnderTheAlarmCorruptOnlyIfToldTo() {
+        Scene scene = scene("b").members("a", "b").peers("a leader alarmed, b alarmed");
+        assertTrue(refusal(scene, false).contains("only the alarm CORRUPT"), refusal(scene, false));
+        assertEquals("", refusal(scene, true));
+        assertEquals("", refusal(scene.peers("a no-quorum corrupt, b not-serving"), false), "it has no leader");
+    }
+
+    @Test
+    void theAlarmCorruptDoesNotHideAnOldClusterThatReturnsDuringTheRestore() {
+        Scene scene = scene("b", "c").members("a", "b", "c").peers("b leader alarmed, c alarmed");
+        assertEquals(
+                Kind.CANCELLED,
+                start(scene.tag("restoring c2 on i-0000000a replaces c1")).kind());
+        assertEquals(
+                Kind.MUST_WAIT,
+                start(scene.tag("replacing c2 on i-0000000a replaces c1")).kind());
+        assertDecides("write tag c1", scene.tag("restoring c2 on i-0000000b replaces c1"));
+    }
+
+    @Test
+    void aRestoredClusterWithAnOldAlarmDoesNotCancelItsOwnRestore() {
+        Scene scene = scene("b").members("b").peer("b", "leader alarmed");
+        assertDecides("wait for others", scene.tag("restoring c1 on i-0000000b fenced i-0000000a"));
+    }
+
+    @Test
     void anIsolatedNodeBeginsOnlyIfToldToReplaceWhatItDoesNotSee() {
         Scene scene = scene("b", "c").peer("b", "silent");
         assertEquals("", refusal(scene, false), "one of three cannot serve alone");
