@@ -435,12 +435,13 @@ final class Enactor implements Visitor<Behavior<Command>> {
     }
 
     private Behavior<Command> onNotTagged(WriteTag write, AwsFailure why) {
-        // A group may stay in use until a launch is completed, and that rule comes after the tag's.
+        // A group may stay in use until a launch is completed, and that rule comes after the tag's. So does the start
+        // of etcd.
         boolean blocksOtherRules = write.reason().rule() == Rule.TAG_GROUP && ++tagFailures >= TAG_ATTEMPTS;
         if (why.retryable() && run.isPeriodic() && !blocksOtherRules) {
             return rounds.fail(RunResult.of(why));
         }
-        if (why.retryable() && !run.isPeriodic()) {
+        if (why.retryable() && !run.isPeriodic() && !blocksOtherRules) {
             run.narrator().logObstacle(why.getMessage() + "; trying again", run.now());
             rounds.setActivity("waiting for AWS to accept the tag: " + why.getMessage());
             return rounds.continueAfter(pacing.afterRefusal(), why.getMessage());

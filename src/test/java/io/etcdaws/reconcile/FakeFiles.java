@@ -22,6 +22,7 @@ final class FakeFiles implements LocalFiles {
     boolean etcdEndedEarly;
     Optional<Condition> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
+    Examination found = Examination.NONE;
     int examinations;
     boolean unforeseen;
     boolean lockedByAnother;
@@ -48,7 +49,7 @@ final class FakeFiles implements LocalFiles {
     @Override
     public Examination examine() {
         examinations++;
-        return Examination.NONE;
+        return found;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.aws.AwsFailure.Kind;
+import io.etcdaws.aws.AwsFailures;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.GroupScanner.Depth;
 import io.etcdaws.aws.GroupScanner.Scan;
@@ -13,9 +14,11 @@ import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Examination;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import java.time.Duration;
@@ -127,6 +130,23 @@ final class OwnDataTest extends ReconcilerFixture {
         scanFails(Kind.UNREACHABLE);
         assertDone();
         assertEquals(1, files.examinations);
+    }
+
+    @Test
+    void damagedDataStillStartsIfAwsKeepsFailingToTagTheGroup() {
+        files.etcdEndedEarly = true;
+        files.found = Examination.NONE.orElse(OWN.identity().map(own -> Examination.Flaw.damage(own, "a hole")));
+        etcd.answer(1, new PeerState.NotServing());
+        start();
+        scanned(ALONE);
+        identified();
+        for (int attempt = 0; attempt < 4; attempt++) {
+            scanned(ALONE);
+            groupActions.asked("record c1").completeExceptionally(AwsFailures.passing("tag"));
+            pass(Duration.ofSeconds(2));
+        }
+        scanned(ALONE);
+        assertDone();
     }
 
     @Test

@@ -89,8 +89,6 @@ record FormingInvariants(Simulation world) {
             boolean dataLeft = world.aws.machines().stream()
                     // A copy never starts, so nobody sees it from outside.
                     .filter(machine -> !machine.state.terminal() && machine.inGroup && !machine.holdsCopy())
-                    // Damaged data does not start either.
-                    .filter(machine -> !machine.hasData(it -> it.damaged))
                     .filter(machine -> !omitted.contains(machine))
                     .filter(machine ->
                             machine.hasData(it -> others.contains(it.cluster) && world.recovery.isListed(it)))

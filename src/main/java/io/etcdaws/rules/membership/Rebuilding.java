@@ -1,6 +1,8 @@
 package io.etcdaws.rules.membership;
 
 import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
@@ -14,6 +16,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.Self;
 import io.etcdaws.rules.membership.Decision.ChangeMembership;
 import io.etcdaws.rules.membership.Decision.TransferLeadership;
+import io.etcdaws.rules.membership.Decision.WriteTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +70,27 @@ public final class Rebuilding {
         ClusterView view = cluster.orElse(null);
         Member own = cluster.flatMap(it -> Self.in(it, observation)).orElse(null);
         if (view == null || own == null) {
-            return Optional.empty();
+            return tagGroup();
         }
         return removeOwnMember(own, view).or(() -> giveUpLeadership(own, view));
+    }
+
+    /** Other nodes cannot see data with which etcd does not start. Only the tag keeps them from forming a second cluster. */
+    private Optional<Decision> tagGroup() {
+        ClusterId own = flaw.of().cluster();
+        boolean hidden = observation.peers().values().stream()
+                        .allMatch(peer -> peer.reportedCluster().isEmpty())
+                && observation.peers(PeerState.Forming.class).findAny().isEmpty();
+        boolean givenUp = policy.givesUp(own.toString()) || policy.overrulesTag();
+        if (!hidden
+                || givenUp
+                || observation.tag().isPresent()
+                || observation.tagRefusal().isPresent()) {
+            return Optional.empty();
+        }
+        String why = problem() + ", and no member answers. Without a tag, other nodes could form a second cluster";
+        return Optional.of(new WriteTag(
+                ClusterTag.of(own), Rule.TAG_GROUP.because(why, Describe.ownData(observation.dataDirectory()))));
     }
 
     private Optional<Decision> removeOwnMember(Member own, ClusterView view) {

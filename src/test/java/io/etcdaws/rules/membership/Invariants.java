@@ -292,12 +292,23 @@ final class Invariants {
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
             require("the leader's node tags the group first", !firstLeader);
         }
-        if (decision instanceof WriteTag write && !replacesGivenUpCluster() && rule != Rule.RESTORE_SNAPSHOT) {
+        if (hidesBadData()) {
+            ClusterTag ofData = ClusterTag.of(seen.dataDirectory().cluster().orElseThrow());
+            require(
+                    "bad data that nobody sees is named in the tag",
+                    decision instanceof WriteTag write && write.tag().equals(ofData));
+        } else if (decision instanceof WriteTag write && !replacesGivenUpCluster() && rule != Rule.RESTORE_SNAPSHOT) {
             ClusterId named = ClusterId.parseHex(write.tag().cluster());
             require("a tag names the one cluster with quorum", world.withQuorum.equals(Set.of(named)));
             boolean forced = policy.givenUp().isPresent() && world.allVotersAreHealthy();
             require("a tag is overwritten only if the operator wants that", !hasServed() || forced);
         }
+    }
+
+    private boolean hidesBadData() {
+        return seen.dataDirectory().examination().flaw().isPresent()
+                && seen.group().clusterTag().isEmpty()
+                && world.peers(PeerState.MemberWithData.class).isEmpty();
     }
 
     private void checkData() {
@@ -379,7 +390,7 @@ final class Invariants {
         require(
                 "only a proxy writes a proxy file, and it does nothing else",
                 proxy ? proxyFile || passive : !proxyFile);
-        if (!periodic && !OF_DISKS.contains(rule) && !replacesGivenUpCluster()) {
+        if (!periodic && !OF_DISKS.contains(rule) && !replacesGivenUpCluster() && !hidesBadData()) {
             boolean starts = decision instanceof WritePeersFile || decision instanceof KeepPeersFile;
             boolean oneShot = starts || passive || decision instanceof ChangeMembership || rebuilds();
             require("only periodic mode maintains a cluster", oneShot && !PERIODIC_ONLY.contains(rule));

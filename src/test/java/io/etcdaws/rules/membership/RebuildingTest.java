@@ -80,6 +80,32 @@ class RebuildingTest {
     }
 
     @Test
+    void damagedDataThatNobodyCanSeeTagsTheGroup() {
+        Scene scene = Scene.of("c")
+                .nodes("a not-serving", "b silent", "c not-serving")
+                .data(OWN + "damaged");
+
+        assertDecides("tag-group", "write tag c1", "could form a second cluster", scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            not-serving           | tag               | c2
+            not-serving           | tag-refused       | 5s
+            not-serving           | force-new-cluster | c1
+            forming               | mode              | once
+            holds-data cluster c2 | mode              | once
+            """)
+    void damagedDataLeavesTheTagAloneIfThatCouldBeWrongOrKeepEtcdFromStarting(String other, String key, String value) {
+        Scene scene = Scene.of("c")
+                .nodes("a " + other, "c not-serving")
+                .data(OWN + "damaged")
+                .set(key, value);
+
+        assertEquals(Rule.START_WITH_OWN_DATA, scene.decide().reason().rule());
+    }
+
+    @Test
     void aWrongLeaderThatMustStayLetsNoNodeCopyItsData() {
         Scene scene = scene("differs", "a voter; b voter; c leader; d not-serving");
 

@@ -316,8 +316,9 @@ final class SmallWorlds {
                 ONCE SETTLED MISTAGGED | IN_SERVICE | AUTO | BOTH
                 TERMINATING            | LEAVING    | AUTO | BOTH
                 """);
+        List<Own> untagged = own("NOT_SERVING | VOTER | DAMAGED", "ONCE SETTLED | IN_SERVICE | AUTO | FILE");
         return IntStream.rangeClosed(1, 5)
-                .mapToLong(instances -> worlds(instances, all, own, check))
+                .mapToLong(instances -> worlds(instances, all, own, check) + worlds(instances, all, untagged, check))
                 .sum();
     }
 
