@@ -373,7 +373,10 @@ final class Simulation implements EtcdModel.Watcher {
         DataDisk data = machine.data;
         if (refusal.isPresent() || data == null) {
             note(machine.id.value(), "etcd does not start: " + refusal.orElse("no data"));
-            startEtcdLater(machine);
+            // The end of a one-shot run has already scheduled the next attempt. A second one would double them each time.
+            if (!plan.decidesStarts()) {
+                startEtcdLater(machine);
+            }
             return;
         }
         note(machine.id.value(), "etcd starts as " + data.self + " of cluster " + data.cluster);

@@ -112,6 +112,9 @@ public final class Conditions {
 
     private void checkEtcdExits() {
         DataDirectory data = observation.dataDirectory();
+        if (data.examination().etcdError().isEmpty()) {
+            return;
+        }
         // A removed member exits, too, and its node then joins again.
         boolean removed = ClusterFinder.find(observation)
                 .withQuorum()
