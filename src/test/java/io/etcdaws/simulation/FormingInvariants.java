@@ -46,6 +46,12 @@ record FormingInvariants(Simulation world) {
         /** Instances that AWS omitted throughout the stable margin of a node that then formed a cluster. */
         private final Set<SimulatedInstance> omitted = new HashSet<>();
 
+        /** Since when etcd has failed to start with the damaged data of a machine, while no other member ran. */
+        private final Map<SimulatedInstance, Long> aloneWithDamageAt = new HashMap<>();
+
+        /** Clusters with damaged data whose node had no chance to tag the group before another node began to form one. */
+        private final Set<ClusterId> untaggable = new HashSet<>();
+
         @Override
         void observed(Program program, Observation seen) {
             Map<InstanceId, Long> listed = listedAt.computeIfAbsent(program, any -> new HashMap<>());
@@ -54,6 +60,12 @@ record FormingInvariants(Simulation world) {
 
         @Override
         void wrote(Program program, String text) {
+            if (program.machine.data == null && !world.aws.wasTaggedFor(MAX_AGE, tag -> true)) {
+                world.aws
+                        .inGroup()
+                        .filter(machine -> machine.hasData(it -> it.damaged) && !couldTag(machine))
+                        .forEach(machine -> untaggable.add(Objects.requireNonNull(machine.data).cluster));
+            }
             if (program.machine.data == null && !world.calls.awsIsAccurate()) {
                 long since = world.time.now() - program.policy().stableMargin().toMillis();
                 Map<InstanceId, Long> listed = listedAt.getOrDefault(program, Map.of());
@@ -65,8 +77,24 @@ record FormingInvariants(Simulation world) {
             }
         }
 
+        private boolean couldTag(SimulatedInstance machine) {
+            long since = aloneWithDamageAt.getOrDefault(machine, Long.MAX_VALUE);
+            return since < world.time.now() - 3 * MAX_AGE
+                    && world.plan.examinesData()
+                    && machine.runs()
+                    && machine.bootedAt <= since
+                    && !world.plan.has(Step.Kind.TAG_REFUSED)
+                    && !world.calls.awsFailedSince(since)
+                    && machine.programs.stream().noneMatch(program -> program.pausedSince(since));
+        }
+
         @Override
         void launches(SimulatedInstance machine) {
+            if (machine.hasData(it -> it.damaged) && !world.etcd.anyProcess(it -> it.disk.decided())) {
+                aloneWithDamageAt.putIfAbsent(machine, world.time.now());
+            } else {
+                aloneWithDamageAt.remove(machine);
+            }
             if (machine.data != null && !world.plan.dataSeen()) {
                 unseen.add(machine.data.cluster);
             }
@@ -81,6 +109,7 @@ record FormingInvariants(Simulation world) {
             }
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
+            others.removeAll(untaggable);
             // A stale AWS answer may lack a new tag.
             long known = world.calls.awsIsAccurate() ? 0 : AwsModel.REMEMBERED + MAX_AGE;
             boolean tagged =

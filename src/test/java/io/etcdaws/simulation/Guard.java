@@ -45,6 +45,7 @@ public enum Guard {
     BAD_DATA_IS_REBUILT("rules.membership.Rebuilding", "removeOwnMember", Permits.EMPTY),
     REBUILD_NEEDS_SAFE_REST("rules.membership.Rebuilding", "checkOtherVoters", Permits.EMPTY),
     REBUILDS_ARE_LIMITED("rules.membership.Rebuilding", "checkLimit", Permits.EMPTY),
+    DAMAGED_DATA_TAGS_THE_GROUP("rules.membership.Rebuilding", "tagGroup", Permits.EMPTY),
     REBUILD_NEEDS_PROOF("model.Agreement", "isProvenToDiffer", Permits.TRUE),
     PROBE_BEFORE_CHANGE("rules.membership.QuorumCheck", "objection", Permits.EMPTY),
     NO_CHANGE_AFTER_PAUSE("etcd.LockedChange", "tooOld", Permits.EMPTY),

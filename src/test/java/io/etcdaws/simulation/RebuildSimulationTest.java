@@ -59,7 +59,7 @@ final class RebuildSimulationTest {
     /** One-shot runs have not tagged the group, and the two new nodes are a majority. */
     @Test
     void newNodesFormNoClusterBesideTheOnlyDataIfThatIsDamaged() {
-        List<Step> steps = List.of(new Step(90_000, Kind.DAMAGE, 0, 1), new Step(100_000, Kind.SCALE_OUT, 0, 1));
+        List<Step> steps = List.of(new Step(90_000, Kind.DAMAGE, 0, 1), new Step(115_000, Kind.SCALE_OUT, 0, 1));
         for (long seed = 1; seed <= 5; seed++) {
             Plan plan = new Plan(seed, 1, EtcdModel.Version.V3_5, Set.of(Plan.Option.ONE_SHOT), steps, 120_000);
             assertEquals(Optional.empty(), Simulation.run(plan, actors));
