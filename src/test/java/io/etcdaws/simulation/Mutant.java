@@ -153,7 +153,10 @@ public final class Mutant {
             case REBUILDS_ARE_LIMITED ->
                 then(Kind.DAMAGE, 1, 0, 1).then(Kind.DAMAGE, 1, 60_000, 60_001).then(Kind.DAMAGE, 1, 120_000, 120_001);
             case DAMAGED_DATA_TAGS_THE_GROUP ->
-                then(Kind.DAMAGE, 0, 0, 5_000).then(Kind.SCALE_OUT, 0, 20_000, 25_000).nodes(1).with(Option.ONE_SHOT);
+                then(Kind.DAMAGE, 0, 0, 5_000)
+                        .then(Kind.SCALE_OUT, 0, 20_000, 25_000)
+                        .nodes(1)
+                        .with(Option.ONE_SHOT);
             case REBUILD_NEEDS_PROOF -> then(Kind.DIVERGE, 1, 0, 5_000);
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);

@@ -373,7 +373,8 @@ final class Simulation implements EtcdModel.Watcher {
         DataDisk data = machine.data;
         if (refusal.isPresent() || data == null) {
             note(machine.id.value(), "etcd does not start: " + refusal.orElse("no data"));
-            // The end of a one-shot run has already scheduled the next attempt. A second one would double them each time.
+            // The end of a one-shot run has already scheduled the next attempt. A second one would double them each
+            // time.
             if (!plan.decidesStarts()) {
                 startEtcdLater(machine);
             }

@@ -135,9 +135,8 @@ public final class Conditions {
         add(
                 Kind.CORRUPT,
                 "etcd refuses writes, because it has found that the data of a member differs from that of the others",
-                "save a snapshot of each member, and compare them: etcdctl endpoint hashkv --cluster. If one differs from most others,"
-                        + " remove it (etcdctl member remove ID). Then run etcdctl alarm disarm. The removed node joins again and copies the data. "
-                        + "Only if no two members agree, go back to the latest snapshot: etcd-aws snapshot restore latest --replace");
+                "nothing at first; periodic mode rebuilds that member and ends the alarm. If it stays for five minutes, see"
+                        + " \"The data of a member differs\" in docs/runbooks.md");
     }
 
     private void checkNoQuorum(ClusterView view) {

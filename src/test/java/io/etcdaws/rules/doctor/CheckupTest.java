@@ -147,7 +147,9 @@ class CheckupTest {
         assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
         assertFails(scene().peer("b", "serving version 3.6.7 no-space"), "database: delete keys that are");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
-        assertFails(scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt), "database: save a snapshot of");
+        assertFails(
+                scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),
+                "database: nothing at first; periodic");
         quota = 110_000_000;
         assertFails(scene(), "database: etcd-aws defrag. If that");
     }
