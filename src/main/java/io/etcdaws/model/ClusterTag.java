@@ -117,6 +117,11 @@ public record ClusterTag(String cluster, List<String> replaced, boolean forming,
                 forming ? present.substring(FORMING.length()) : present, replaced, forming, Optional.empty());
     }
 
+    /** Whether it gives the cluster's id, and not a name that an operator wrote. */
+    public boolean hasId() {
+        return ID.matcher(cluster).matches();
+    }
+
     public boolean names(ClusterId id) {
         return cluster.equals(id.toString());
     }

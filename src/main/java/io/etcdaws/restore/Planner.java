@@ -39,6 +39,9 @@ record Planner(
         boolean goesBack = DataChoice.goesBack(request.replace(), data.wentBack(request.data()), seen);
         DataChoice.Wish wish = new DataChoice.Wish(
                 !request.isLatest(), request.until(), goesBack, request.replace(), request.acceptsLoss());
+        if (request.isLatest()) {
+            survey.addFirstChanges();
+        }
         Optional<Source> replayed = survey.addChanges(new DataChoice(wish, survey.known(), seen));
         DataChoice choice = new DataChoice(wish, survey.known(), seen);
         Source source = request.isLatest() ? latest(choice, survey) : named(survey, seen);

@@ -41,6 +41,7 @@ final class Survey {
     private final Map<ClusterId, String> unlisted = new LinkedHashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
+    private final List<DataVersion> firstChanges = new ArrayList<>();
     private Optional<IOException> storeFailure = Optional.empty();
 
     Survey(Site site, EtcdTool tool, RestoredData data, Workspace workspace, Observation seen) throws IOException {
@@ -77,6 +78,22 @@ final class Survey {
         }
     }
 
+    /** Notes which clusters have recorded changes, because their snapshots may be missing. */
+    void addFirstChanges() {
+        Optional<Snapshots> snapshots = site.snapshots(seen).filter(it -> storeFailure.isEmpty());
+        try {
+            if (snapshots.isPresent()) {
+                snapshots
+                        .get()
+                        .firstChanges()
+                        .forEach((cluster, file) ->
+                                firstChanges.add(new DataVersion(Optional.of(cluster), file.first(), file.at())));
+            }
+        } catch (IOException e) {
+            // The tag still names the later clusters. addChanges reports it if the changes are wanted.
+        }
+    }
+
     /** The last file with recorded changes that some data of this group lacks. */
     Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
         Optional<RecordedChanges> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
@@ -93,7 +110,8 @@ final class Survey {
     }
 
     KnownData known() {
-        return new KnownData(sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps);
+        return new KnownData(
+                sources.stream().map(Source::candidate).toList(), unreadable, unlisted, gaps, firstChanges);
     }
 
     /** For the operator: the databases on this node that cannot be used. */

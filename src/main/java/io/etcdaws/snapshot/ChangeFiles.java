@@ -1,12 +1,15 @@
 package io.etcdaws.snapshot;
 
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.ChangeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -17,6 +20,7 @@ import java.util.function.Predicate;
  * has thousands of them, and every version lists all that is below {@code GROUP/}. No group's directory can have that name.
  */
 public final class ChangeFiles {
+    private static final String TOP = "@changes/";
     private static final int PAGE = 1000;
     private static final int LONGEST_REASON_BYTES = 1024;
 
@@ -37,8 +41,21 @@ public final class ChangeFiles {
 
     ChangeFiles(SnapshotStore store, String groupDirectory, ClusterId cluster) {
         this.store = store;
-        this.directory = "@changes/" + groupDirectory + cluster + "/";
+        this.directory = TOP + groupDirectory + cluster + "/";
         this.cluster = cluster;
+    }
+
+    /** The first file of each cluster of a group, except of those that cannot be listed. */
+    static Map<ClusterId, ChangeFile> firstOfEach(SnapshotStore store, String groupDirectory) throws IOException {
+        String group = TOP + groupDirectory;
+        Map<ClusterId, ChangeFile> first = new LinkedHashMap<>();
+        for (String name : store.list(group, (unlisted, failure) -> {})) {
+            SnapshotId.clusterOf(name.substring(group.length()))
+                    .filter(cluster -> !first.containsKey(cluster))
+                    .ifPresent(cluster -> ChangeFile.parse(name.substring(name.lastIndexOf('/') + 1))
+                            .ifPresent(file -> first.put(cluster, file)));
+        }
+        return first;
     }
 
     public ClusterId cluster() {

@@ -10,6 +10,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.backup.Retention;
@@ -102,6 +103,11 @@ public final class Snapshots {
     /** The changes that were recorded between the snapshots of a cluster. */
     public ChangeFiles changesOf(ClusterId cluster) {
         return new ChangeFiles(store, prefix, cluster);
+    }
+
+    /** The first file with changes of each cluster. This lists all of them. */
+    public Map<ClusterId, ChangeFile> firstChanges() throws IOException {
+        return ChangeFiles.firstOfEach(store, prefix);
     }
 
     /** The names of all snapshots, readable or not, the newest first. */

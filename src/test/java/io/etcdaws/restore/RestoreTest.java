@@ -9,12 +9,14 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
 import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.Restore.Request;
 import io.etcdaws.restore.Restore.Target;
+import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshot;
@@ -189,6 +191,18 @@ class RestoreTest {
         site.said = "";
         restore(id.toString(), true);
         assertTrue(site.said.contains("Data to restore: " + id), site.said);
+    }
+
+    @Test
+    void latestNamesALaterClusterOfWhichOnlyChangesAreLeft() throws Exception {
+        SnapshotId earlier = store("etcd", "c1/2026-01-02T000000Z", 9);
+        ChangeFile later = new ChangeFile(20, 30, earlier.at().plusSeconds(60), 0, false);
+        site.snapshots.orElseThrow().changesOf(new ClusterId(0xc2)).write(later, file -> file.write(1));
+        site.tag = "forming c2 replaces c1";
+
+        restore("latest", true);
+
+        assertTrue(site.said.contains("the store has changes of the later cluster c2"), site.said);
     }
 
     private void assertRefused(String said, String source) throws IOException {

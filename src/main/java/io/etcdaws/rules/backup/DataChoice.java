@@ -138,6 +138,7 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .forEach((id, why) ->
                         lines.add("Skipping the snapshots of cluster " + id + ", because etcd-aws " + why));
         known.gaps().forEach(gap -> lines.add("Newer data may exist, because etcd-aws " + gap));
+        missingAfter(chosen).ifPresent(it -> lines.add("This is the data of an earlier cluster: " + it.why()));
         suspectAfter(chosen).ifPresent(it -> lines.add("Skipping a later snapshot: " + distrust(it)));
         if (chosen.kind() == Kind.SUSPECT) {
             lines.add("This snapshot is suspect, because " + Provenance.WHY_SUSPECT);
@@ -163,6 +164,15 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                 .ifPresent(old -> lines.add("An earlier cluster of this group has left a snapshot with more changes: "
                         + old + ". To restore it instead, run: " + commandFor(old)));
         return lines;
+    }
+
+    /** A cluster that cannot be listed is reported as such. */
+    private Optional<MissingSnapshots.Finding> missingAfter(Candidate chosen) {
+        boolean isHidden = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
+                .isPresent();
+        return wish.named() || isHidden
+                ? Optional.empty()
+                : new MissingSnapshots(known, seen.tag(), wish.until()).after(chosen.version());
     }
 
     private Optional<Candidate> suspectAfter(Candidate chosen) {
@@ -203,7 +213,12 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
             return Optional.empty();
         }
         Optional<String> why = known.whyHiddenMayBeLater(chosen, wish.until().time(), seen.tag())
-                .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen));
+                .or(() -> wish.isDeliberate() ? Optional.empty() : loss(chosen))
+                // A cluster that serves is saved before it is replaced.
+                .or(() -> missingAfter(chosen)
+                        .filter(it ->
+                                it.proven() && !(wish.goesBack() && wish.until().isLatest()))
+                        .map(it -> it.why() + ". Check snapshot.location, and put that cluster's snapshots back"));
         return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
                 + ", or run: " + commandFor(chosen));
     }

@@ -24,22 +24,38 @@ import java.util.stream.Stream;
  * @param unreadable the snapshots whose description cannot be read, with the reason
  * @param unlisted the clusters whose snapshots cannot be listed, with the reason
  * @param gaps why other data could not be examined, such as a bucket that does not answer
+ * @param firstChanges where the recorded changes of each cluster begin
  */
 public record KnownData(
         List<Candidate> candidates,
         Map<SnapshotId, String> unreadable,
         Map<ClusterId, String> unlisted,
-        List<String> gaps) {
+        List<String> gaps,
+        List<DataVersion> firstChanges) {
     public KnownData {
         candidates = List.copyOf(candidates);
         unreadable = Collections.unmodifiableMap(new LinkedHashMap<>(unreadable));
         unlisted = Collections.unmodifiableMap(new LinkedHashMap<>(unlisted));
         gaps = List.copyOf(gaps);
+        firstChanges = List.copyOf(firstChanges);
+    }
+
+    /** Without recorded changes. */
+    public KnownData(
+            List<Candidate> candidates,
+            Map<SnapshotId, String> unreadable,
+            Map<ClusterId, String> unlisted,
+            List<String> gaps) {
+        this(candidates, unreadable, unlisted, gaps, List.of());
     }
 
     public KnownData without(Candidate damaged) {
         return new KnownData(
-                candidates.stream().filter(it -> !it.equals(damaged)).toList(), unreadable, unlisted, gaps);
+                candidates.stream().filter(it -> !it.equals(damaged)).toList(),
+                unreadable,
+                unlisted,
+                gaps,
+                firstChanges);
     }
 
     /** Why snapshots that cannot be read or listed may be later than the chosen data. */

@@ -42,6 +42,8 @@ class DataChoiceTest {
     private final Map<ClusterId, String> unlisted = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
     private final Map<Integer, PeerState> nodes = new TreeMap<>(Map.of(1, STOPPED));
+    private final List<DataVersion> firstChanges = new ArrayList<>();
+    private Moment until = Moment.LATEST;
     private String tag = "c1";
     private boolean replace;
     private boolean acceptsLoss;
@@ -57,8 +59,8 @@ class DataChoiceTest {
 
     private DataChoice choice() {
         boolean goesBack = DataChoice.goesBack(replace, false, seen());
-        DataChoice.Wish wish = new DataChoice.Wish(false, Moment.LATEST, goesBack, replace, acceptsLoss);
-        return new DataChoice(wish, new KnownData(candidates, Map.of(), unlisted, gaps), seen());
+        DataChoice.Wish wish = new DataChoice.Wish(false, until, goesBack, replace, acceptsLoss);
+        return new DataChoice(wish, new KnownData(candidates, Map.of(), unlisted, gaps, firstChanges), seen());
     }
 
     private Candidate stored(Kind kind, long cluster, long revision) {
@@ -209,8 +211,10 @@ class DataChoiceTest {
     void theStateBeforeARestoreIsNeverTheLatestOfALaterOne() {
         Candidate wanted = snapshot(10);
         stored(Kind.BEFORE_RESTORE, 0xc1, 60);
-        tag = "c2 replaces c1";
+        tag = "restoring c2 on i-0000000a replaces c1";
         assertRestores(wanted);
+        tag = "c2 replaces c1";
+        assertEquals(Optional.of(wanted), choice().latest());
 
         tag = "c1";
         serving(60);
@@ -266,6 +270,68 @@ class DataChoiceTest {
     }
 
     @Test
+    void refusesAReplacedClusterIfTheSnapshotsOfTheTaggedOneAreMissing() {
+        Candidate earlier = snapshot(10);
+        tag = "c2 replaces c1";
+
+        assertRefusesUntilTheLossIsAccepted(earlier, "the group's tag names the later cluster c2");
+        assertTrue(warnings(earlier).contains("later cluster c2"), warnings(earlier));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c2 replaces c1", "forming c2 replaces c1", "restoring c3 on i-0000000a replaces c2 c1", "c9"})
+    void refusesAnEarlierClusterIfALaterOneHasLeftOnlyChanges(String text) {
+        Candidate earlier = snapshot(10);
+        tag = text;
+        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc2)), 900, T0));
+
+        assertRefusesUntilTheLossIsAccepted(earlier, "the store has changes of the later cluster c2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "forming c2 replaces c1, true",
+        "restoring c3 on i-0000000a replaces c2 c1, false",
+        "c2, true",
+        "restoring c2 on i-0000000a replaces c1, false",
+        "new replaces c1, false",
+        "c1 replaces c0, false"
+    })
+    void goesOnIfALaterClusterMayNeverHaveHadData(String text, boolean warns) {
+        Candidate earlier = snapshot(10);
+        tag = text;
+        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc0)), 900, T0.minusSeconds(500)));
+
+        assertRestores(earlier);
+        assertEquals(warns, warnings(earlier).contains("later cluster"), warnings(earlier));
+    }
+
+    @Test
+    void goesBackToAMomentBeforeTheClusterWhoseSnapshotsAreMissing() {
+        Candidate earlier = snapshot(10);
+        tag = "c2 replaces c1";
+        firstChanges.add(new DataVersion(Optional.of(new ClusterId(0xc2)), 900, T0.minusSeconds(20)));
+
+        until = Moment.at(T0.minusSeconds(30));
+        assertRestores(earlier);
+        until = Moment.at(T0.minusSeconds(10));
+        assertRefusesUntilTheLossIsAccepted(earlier, "later cluster c2");
+    }
+
+    @Test
+    void needsNoSnapshotOfTheTaggedClusterIfThisNodeHasItsData() {
+        Candidate earlier = stored(Kind.SNAPSHOT, 0xc0, 10);
+        tag = "c1 replaces c0";
+        firstChanges.add(new DataVersion(Optional.of(CLUSTER), 11, T0));
+        assertRestores(withoutQuorum(1, 60));
+
+        serving(60);
+        replace = true;
+        assertRestores(earlier);
+        assertTrue(warnings(earlier).contains("later cluster c1"), warnings(earlier));
+    }
+
+    @Test
     void noticesChangesAfterThePlan() {
         Candidate planned = withoutQuorum(1, 60);
         DataChoice choice = choice();
@@ -277,13 +343,13 @@ class DataChoiceTest {
     @ParameterizedTest
     @CsvSource({"c0, false", "c9, false", "c1, true", "c2, true"})
     void snapshotsThatCannotBeListedBlockOnlyIfTheirClusterMayBeLater(String cluster, boolean blocks) {
-        tag = "c2 replaces c1 c0";
+        tag = "restoring c3 on i-0000000a replaces c2 c1 c0";
         Candidate snapshot = snapshot(5);
         unlisted.put(ClusterId.parseHex(cluster), "has no permission");
 
         assertEquals(blocks, choice().objection(snapshot).isPresent());
         assertEquals(
-                List.of("Skipping the snapshots of cluster " + cluster + ", because etcd-aws has no permission"),
-                choice().warnings(snapshot));
+                "Skipping the snapshots of cluster " + cluster + ", because etcd-aws has no permission",
+                choice().warnings(snapshot).get(0));
     }
 }
