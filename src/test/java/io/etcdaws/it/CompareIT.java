@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.MemberId;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -36,9 +38,8 @@ class CompareIT extends WholeProgramTest {
                 "ETCD_AWS_SNAPSHOT_LOCATION", directory.resolve("store").toUri().toString());
     }
 
-    private LabGroup servingWithStore(Etcd version) {
-        LabGroup group = groupOf(3, version).serving();
-        group.nodes().forEach(this::withStore);
+    private LabGroup servingWithStore(LabGroup group) {
+        group.serving().nodes().forEach(this::withStore);
         WrongValue.writeRight(group.node(0));
         return group;
     }
@@ -63,21 +64,32 @@ class CompareIT extends WholeProgramTest {
     /** etcd has a stored hash for the revision of a compaction, which does not show later damage. */
     @ParameterizedTest
     @EnumSource(Etcd.class)
-    void doctorNamesTheMemberThatDiffersAlsoRightAfterACompaction(Etcd version) {
-        LabGroup group = servingWithStore(version);
+    void doctorNamesTheMemberThatDiffersAlsoRightAfterACompactionAndWithTlsAndAuthentication(Etcd version)
+            throws IOException {
+        LabGroup group = groupOf(3, version, "--bcrypt-cost=4");
+        group.nodes().forEach(Certificates.create(directory, group, "/O=node")::protect);
+        servingWithStore(group);
         compact(group.node(0));
         assertSays(SAME, group.node(0).run("doctor"));
 
         WrongValue.plant(group.node(1));
+        requireLogin(group.node(0));
         Result doctor = group.node(0).run("doctor");
         assertEquals(10, doctor.exitCode());
         assertSays("FAIL  same data: the data of " + group.node(1).id() + " differs", doctor);
     }
 
+    private void requireLogin(LabNode node) throws IOException {
+        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(command -> node.etcdctl(command.split(" ", -1)).succeeded());
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        node.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+    }
+
     @Test
     @Capability
     void theDrillFindsAWrongValueOfTheMemberThatSaved() {
-        LabGroup group = servingWithStore(Etcd.CURRENT);
+        LabGroup group = servingWithStore(groupOf(3));
         LabNode sick = group.node(0);
         WrongValue.plant(sick);
         // With another member away, no majority can tell who is wrong.
@@ -184,6 +196,7 @@ class CompareIT extends WholeProgramTest {
                 .isPresent());
         Awaitility.await("the condition").until(() -> hasLogged(leader, "etcd refuses writes"));
         assertNotEquals(0, leader.etcdctl("put", "key", "value").exitCode());
+        assertEnds(7, "only the alarm CORRUPT", leader.run("snapshot", "restore", "latest", "--yes"));
 
         leader.changeMembers("member", "remove", member.toString());
         WrongValue.writeRight(leader);

@@ -91,8 +91,17 @@ class RestoreIT extends WholeProgramTest {
         ProcessTree.kill(run.process());
     }
 
-    /** Compares all nodes at the same revision, taken from the response to a write. */
+    /** Compares all nodes with etcd-aws, and with etcd's own tool at the revision of a write. */
     private static void assertSameData(List<LabNode> nodes) {
+        String doctor = nodes.get(0).run("doctor").stdout();
+        assertTrue(doctor.contains("ok    same data: 3 of 3 voters were compared"), doctor);
+        for (LabNode node : nodes) {
+            assertEquals(
+                    List.of(),
+                    ProgramLogs.messages(node)
+                            .filter(line -> line.contains("data differs"))
+                            .toList());
+        }
         String revision = nodes.get(0)
                 .etcdctl("put", "last", "yes", "--write-out=json")
                 .succeeded()
