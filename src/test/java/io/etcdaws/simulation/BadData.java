@@ -69,8 +69,15 @@ final class BadData {
                 || voters < 3
                 || (bad.size() > 1 && !areOutvoted(bad, voters))
                 || bad.stream().anyMatch(it -> !it.inGroup || it.rebuilt.size() >= 2)
+                // A cluster has formed beside damaged data, which may be the only copy.
+                || bad.stream().anyMatch(this::hasDataOfAnotherCluster)
                 // Members that have joined since the last verdict may have copied wrong data, so they prove nothing.
                 || bad.stream().anyMatch(BadData::hasOnlyNewWitnesses);
+    }
+
+    private boolean hasDataOfAnotherCluster(SimulatedInstance machine) {
+        return world.leader().stream()
+                .anyMatch(leader -> machine.hasData(data -> data.damaged && !data.cluster.equals(leader.disk.cluster)));
     }
 
     private static boolean areOutvoted(List<SimulatedInstance> bad, int voters) {

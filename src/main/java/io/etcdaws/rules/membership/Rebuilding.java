@@ -149,7 +149,16 @@ public final class Rebuilding {
         return "the data on this node " + flaw;
     }
 
-    private static Obstacle withoutQuorum() {
+    private Obstacle withoutQuorum() {
+        if (ClusterFinder.find(observation)
+                .serving()
+                .filter(id -> !id.equals(flaw.of().cluster()))
+                .isPresent()) {
+            return new Obstacle(
+                    "the group runs another cluster, so this may be the only copy",
+                    "if you need the data of this node's cluster, see docs/restore.md. Otherwise stop etcd on this node,"
+                            + " move its member directory away, and start it again");
+        }
         return new Obstacle(
                 "the other members have no quorum",
                 "start etcd on the other nodes. If they cannot have a quorum without this one, run on a node with good"

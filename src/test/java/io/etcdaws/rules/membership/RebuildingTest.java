@@ -121,6 +121,14 @@ class RebuildingTest {
     }
 
     @Test
+    void damagedDataBesideAnotherClusterStaysAndTheConditionSaysSo() {
+        Scene scene = scene("", "a leader; b voter; c not-serving").data("member 9 of c9 damaged");
+
+        assertTrue(condition(scene.observation(), scene.policy()).message().contains("may be the only copy"));
+        assertEquals(Rule.START_WITH_OWN_DATA, scene.once().decide().reason().rule());
+    }
+
+    @Test
     void theSettingTurnsItOff() {
         Observation seen = scene("differs", "a voter; b voter; c leader").observation();
         Policy off = Defaults.POLICY.with("rebuilds", false).build();
