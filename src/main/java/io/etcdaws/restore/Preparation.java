@@ -6,7 +6,6 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Policy;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Candidate;
-import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.RestoredRevision;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.Drill;
@@ -91,10 +90,9 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
             throw new TooLate(
                     after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
         }
-        if (result.proof() == Replay.Proof.OTHER_KEYS && !request.acceptsLoss()) {
-            throw new IOException(
-                    "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded,"
-                            + " had wrong data. To restore them anyway, add " + DataChoice.ACCEPT_LOSS);
+        Optional<String> objection = result.proof().objection(request.acceptsLoss());
+        if (objection.isPresent()) {
+            throw new IOException(objection.get());
         }
         findings.add(ReplayPlan.describe(result, changes));
         return new Database(source.candidate().at(result.revision()), result.database());

@@ -7,6 +7,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.DatabaseFile;
 import io.etcdaws.snapshot.Drill;
@@ -30,20 +31,13 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
     /** etcd writes its database ten times a second. */
     private static final Duration TIME_TO_WRITE = Duration.ofMinutes(1);
 
-    /** What the recorded hash says about the result. */
-    public enum Proof {
-        NONE,
-        SAME_KEYS,
-        OTHER_KEYS
-    }
-
     /**
      * A database with the changes.
      *
      * @param from the revision of the snapshot, which may be above the one in its description
      * @param revision is above that of the changes if the snapshot had all of them, and more
      */
-    public record Result(Path database, long from, long revision, Proof proof) {}
+    public record Result(Path database, long from, long revision, ReplayProof proof) {}
 
     public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws Drill.Skipped {
         return new Replay(tool, ScratchProcess.installedEtcd(), client);
@@ -57,7 +51,7 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
     public Result onto(Path snapshot, FetchedChanges changes, Path directory) throws IOException {
         long from = revisionOf(snapshot);
         if (from >= changes.revision()) {
-            return new Result(snapshot, from, from, Proof.NONE);
+            return new Result(snapshot, from, from, ReplayProof.NONE);
         }
         if (from < changes.after()) {
             throw new DamagedSnapshot(
@@ -77,12 +71,12 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
             changes.read(from, log);
             lastEntry = log.finish(hash);
         }
-        Proof proof = apply(directory, lastEntry, database, changes.revision(), hash);
+        ReplayProof proof = apply(directory, lastEntry, database, changes.revision(), hash);
         RestoredData.delete(directory.resolve("member/wal"));
         return new Result(database, from, changes.revision(), proof);
     }
 
-    private Proof apply(Path directory, long lastEntry, Path database, long revision, Optional<RecordedHash> hash)
+    private ReplayProof apply(Path directory, long lastEntry, Path database, long revision, Optional<RecordedHash> hash)
             throws IOException {
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
             etcd.await(() -> hasApplied(etcd.endpoint(), lastEntry), TIME_TO_APPLY, "etcd does not replay the changes");
@@ -92,7 +86,7 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
                 throw new IOException("the changes do not fit this snapshot: they lead to revision " + reached
                         + ", and not to " + revision);
             }
-            Proof proof = hash.isEmpty() ? Proof.NONE : compare(etcd.endpoint(), hash.get());
+            ReplayProof proof = hash.isEmpty() ? ReplayProof.NONE : compare(etcd.endpoint(), hash.get());
             etcd.await(
                     () -> hasRevision(database, revision), TIME_TO_WRITE, "etcd does not write the replayed changes");
             return proof;
@@ -108,12 +102,12 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
                 .join();
     }
 
-    private Proof compare(Endpoint etcd, RecordedHash recorded) {
+    private ReplayProof compare(Endpoint etcd, RecordedHash recorded) {
         HttpEtcdClient.KeysHash replayed = EtcdException.await(client.hash(etcd, recorded.revision()));
         if (replayed.compacted() != recorded.compacted()) {
-            return Proof.NONE;
+            return ReplayProof.NONE;
         }
-        return replayed.hash() == recorded.hash() ? Proof.SAME_KEYS : Proof.OTHER_KEYS;
+        return replayed.hash() == recorded.hash() ? ReplayProof.SAME_KEYS : ReplayProof.OTHER_KEYS;
     }
 
     private static boolean hasRevision(Path database, long revision) {

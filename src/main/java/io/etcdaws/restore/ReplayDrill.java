@@ -2,6 +2,7 @@ package io.etcdaws.restore;
 
 import io.etcdaws.changes.FetchedChanges;
 import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -66,7 +67,7 @@ record ReplayDrill(Replay replay, Snapshots snapshots, Path directory) {
             Files.copy(data, file);
         }
         Replay.Result result = replay.onto(file, changes, directory.resolve("replay"));
-        if (result.proof() == Replay.Proof.OTHER_KEYS) {
+        if (result.proof() == ReplayProof.OTHER_KEYS) {
             throw new IOException(
                     "after a replay of the changes since " + base.id() + ", the keys differ from the recorded hash."
                             + " To find a member whose data differs, run etcd-aws doctor");

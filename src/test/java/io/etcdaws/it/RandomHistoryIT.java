@@ -19,6 +19,7 @@ import io.etcdaws.model.Endpoint;
 import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Replay;
 import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.ChangeFiles;
 import io.etcdaws.snapshot.DatabaseFile;
 import io.etcdaws.snapshot.DirectoryStore;
@@ -193,7 +194,7 @@ class RandomHistoryIT extends WholeProgramTest {
                 fetched.stop());
         Replay.Result result = replay.onto(work.resolve("db"), withHash, work.resolve("data"));
 
-        assertEquals(Replay.Proof.SAME_KEYS, result.proof(), what);
+        assertEquals(ReplayProof.SAME_KEYS, result.proof(), what);
         Map<String, KeyChange> keys = new TreeMap<>();
         Map<Long, Long> restoredLeases = new HashMap<>();
         try (DatabaseFile database = new DatabaseFile(result.database())) {

@@ -1,0 +1,19 @@
+package io.etcdaws.rules.backup;
+
+import java.util.Optional;
+
+/** What the recorded hash says about the keys after a replay. */
+public enum ReplayProof {
+    NONE,
+    SAME_KEYS,
+    OTHER_KEYS;
+
+    /** Why the replayed keys must not be restored, with the way out; empty if they may. */
+    public Optional<String> objection(boolean acceptsLoss) {
+        return this == OTHER_KEYS && !acceptsLoss
+                ? Optional.of(
+                        "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded,"
+                                + " had wrong data. To restore them anyway, add " + DataChoice.ACCEPT_LOSS)
+                : Optional.empty();
+    }
+}
