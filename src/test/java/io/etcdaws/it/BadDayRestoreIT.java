@@ -14,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,33 +21,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Restores while something else is broken, too. Where the command gives advice, the test follows it. */
-class BadDayRestoreIT extends WholeProgramTest {
+class BadDayRestoreIT extends RestoringTest {
     private static final Pattern ADVICE = Pattern.compile("run: etcd-aws (snapshot restore \\S+( --replace)?)");
 
-    private Path store() throws IOException {
-        return Files.createDirectories(directory.resolve("store"));
-    }
-
-    /** With the key {@code k} set to {@code old} in a stored snapshot, and to {@code new} after it. */
-    private LiveGroup groupWithASnapshot(int size, Consumer<LabNode> setUp) throws IOException {
-        String location = "file://" + store();
-        LiveGroup live = live(
-                        groupOf(size),
-                        node -> setUp.accept(node.with("ETCD_AWS_SNAPSHOT_LOCATION", location)
-                                .with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h")))
-                .formed();
-        live.withoutInvariants();
-        LabNode node = live.running().get(0);
-        Awaitility.await("the first snapshot")
-                .until(() -> !node.run("snapshot", "list").succeeded().isEmpty());
-        node.etcdctl("put", "k", "old").succeeded();
-        node.run("snapshot", "save").succeeded();
-        node.etcdctl("put", "k", "new").succeeded();
-        return live;
-    }
-
-    private LabNode aloneWithASnapshot() throws IOException {
-        return groupWithASnapshot(1, node -> {}).running().get(0);
+    private LabNode aloneWithASnapshot() {
+        return withASnapshot(groupOf(1), node -> {}).running().get(0);
     }
 
     private static Result restore(LabNode node, String arguments) {
@@ -92,7 +69,7 @@ class BadDayRestoreIT extends WholeProgramTest {
     }
 
     @Test
-    void theAlarmOfAnOldMemberIsCleared() throws IOException {
+    void theAlarmOfAnOldMemberIsCleared() {
         LabNode node = aloneWithASnapshot();
         String member = node.etcdctl("member", "list", "-w", "json")
                 .succeeded()
@@ -136,8 +113,8 @@ class BadDayRestoreIT extends WholeProgramTest {
     @Test
     void aSeparateLogDirectoryGetsTheNewLogAndTheOldOneIsKept() throws IOException {
         Path log = directory.resolve("wal");
-        LabNode node = groupWithASnapshot(
-                        1,
+        LabNode node = withASnapshot(
+                        groupOf(1),
                         it -> it.with("ETCD_AWS_ETCD_WAL_DIR", log.toString()).withEtcdFlag("--wal-dir=" + log))
                 .running()
                 .get(0);
@@ -171,7 +148,7 @@ class BadDayRestoreIT extends WholeProgramTest {
 
     @Test
     void afterTheAdviceToReplaceTwoNodesThatHangNoWriteIsMissing() throws IOException {
-        LiveGroup live = groupWithASnapshot(3, node -> {});
+        LiveGroup live = withASnapshot(groupOf(3), node -> {});
         LabNode survivor = live.running().get(0);
         List<LabNode> hanging = List.copyOf(live.running().subList(1, 3));
         hanging.forEach(node -> node.machine().signal("STOP"));
@@ -196,7 +173,7 @@ class BadDayRestoreIT extends WholeProgramTest {
     }
 
     @Test
-    void theDataOfATerminatingSurvivorIsUsedByARestoreOnANewNode() throws IOException {
+    void theDataOfATerminatingSurvivorIsUsedByARestoreOnANewNode() {
         LiveGroup live = live(groupOf(3)).formed();
         live.withoutInvariants();
         LabNode survivor = live.running().get(0);
@@ -213,8 +190,8 @@ class BadDayRestoreIT extends WholeProgramTest {
     }
 
     @Test
-    void aTerminatingSurvivorWhoseEtcdHasRestartedRestoresItself() throws IOException {
-        LiveGroup live = groupWithASnapshot(3, node -> {});
+    void aTerminatingSurvivorWhoseEtcdHasRestartedRestoresItself() {
+        LiveGroup live = withASnapshot(groupOf(3), node -> {});
         LabNode survivor = live.running().get(0);
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         survivor.machine().etcd().kill();
@@ -232,8 +209,8 @@ class BadDayRestoreIT extends WholeProgramTest {
     }
 
     @Test
-    void whileTheStoreIsDownTheAdviceLeadsToThisNodesData() throws IOException {
-        LiveGroup live = groupWithASnapshot(3, node -> {});
+    void whileTheStoreIsDownTheAdviceLeadsToThisNodesData() {
+        LiveGroup live = withASnapshot(groupOf(3), node -> {});
         LabNode survivor = live.running().get(0);
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         live.group().cloud().setDesired(1);

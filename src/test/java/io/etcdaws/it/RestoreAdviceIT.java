@@ -9,30 +9,11 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Follows what a restore advises when other nodes reject it, hang or are lost, until the cluster serves the data. */
-class RestoreAdviceIT extends WholeProgramTest {
-    /** With the key {@code k} set to {@code old} in a stored snapshot, and to {@code new} after it. */
-    private LiveGroup withASnapshot(LabGroup group, Consumer<LabNode> setUp) {
-        String location = "file://" + directory.resolve("store");
-        LiveGroup live = live(
-                        group,
-                        node -> setUp.accept(node.with("ETCD_AWS_SNAPSHOT_LOCATION", location)
-                                .with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h")))
-                .formed();
-        live.withoutInvariants();
-        LabNode node = live.running().get(0);
-        Awaitility.await("the first snapshot")
-                .until(() -> !node.run("snapshot", "list").succeeded().isEmpty());
-        node.etcdctl("put", "k", "old").succeeded();
-        node.run("snapshot", "save").succeeded();
-        node.etcdctl("put", "k", "new").succeeded();
-        return live;
-    }
-
+class RestoreAdviceIT extends RestoringTest {
     private static Result restore(LabNode node, String arguments) {
         node.with("ETCD_AWS_LOG_LEVEL", "info").with("ETCD_AWS_LOG_FORMAT", "text");
         return node.run(("snapshot restore --yes " + arguments).split(" ", -1));

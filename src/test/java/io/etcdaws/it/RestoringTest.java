@@ -1,0 +1,25 @@
+package io.etcdaws.it;
+
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+
+/** Base class for tests that restore a group which has a snapshot. */
+abstract class RestoringTest extends WholeProgramTest {
+    /** With the key {@code k} set to {@code old} in a stored snapshot, and to {@code new} after it. */
+    LiveGroup withASnapshot(LabGroup group, Consumer<LabNode> setUp) {
+        String location = "file://" + directory.resolve("store");
+        LiveGroup live = live(
+                        group,
+                        node -> setUp.accept(node.with("ETCD_AWS_SNAPSHOT_LOCATION", location)
+                                .with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h")))
+                .formed();
+        live.withoutInvariants();
+        LabNode node = live.running().get(0);
+        Awaitility.await("the first snapshot")
+                .until(() -> !node.run("snapshot", "list").succeeded().isEmpty());
+        node.etcdctl("put", "k", "old").succeeded();
+        node.run("snapshot", "save").succeeded();
+        node.etcdctl("put", "k", "new").succeeded();
+        return live;
+    }
+}
