@@ -18,8 +18,8 @@ from benchmark_restore import QUOTA, UNIT, peak_memory, service, writes
 from benchmark_workload import Recorded, Workload
 from support import LAUNCHER, etcd_command, wait_until
 
-# Gardener's etcd-backup-restore needs twice that.
-CPU_SECONDS_PER_REVISION = 13.5 / 100_000
+# Gardener's etcd-backup-restore needs twice that on an AMD EPYC.
+CPU_SECONDS_PER_REVISION = 7.5 / 100_000
 
 
 def quiet_interval() -> str:
@@ -98,11 +98,11 @@ class Run:
 
 
 def changes(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    (node,) = lab.group(1)
     off: list[Recorded] = []
     on: list[Recorded] = []
     replays, restores = [], []
     for _ in range(min(options.repetitions, 3)):
+        (node,) = lab.group(1)  # A restore leaves the tag of another cluster.
         without, run = Run(lab, node, options.revisions), Run(lab, node, options.revisions)
         off.append(without.record(recording=False))
         shutil.rmtree(without.home)

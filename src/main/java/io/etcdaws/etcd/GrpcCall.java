@@ -35,8 +35,13 @@ import org.apache.pekko.util.ByteString;
  * @param method such as {@code Watch/Watch}
  * @param longestSilence after which reading fails
  */
-record GrpcCall(Connections connections, String baseUrl, String method, Duration longestSilence) {
+record GrpcCall(
+        Connections connections, String baseUrl, String method, Duration longestSilence, ClientTransport transport) {
     private static final Duration LONGEST_START = Duration.ofMinutes(1);
+
+    GrpcCall(Connections connections, String baseUrl, String method, Duration longestSilence) {
+        this(connections, baseUrl, method, longestSilence, ClientTransport.TCP());
+    }
 
     /** Starts the call. The stream has the answers, each after a byte of flags and its length. It must be closed. */
     CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token) {
@@ -51,7 +56,7 @@ record GrpcCall(Connections connections, String baseUrl, String method, Duration
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
         CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, ClientTransport.TCP());
+        OutgoingConnectionBuilder builder = connections.builderFor(baseUrl, transport);
         // The connection lasts until its requests have ended, so one that never comes keeps it open.
         var connection = Source.single(authorized)
                 .concatMat(Source.<HttpRequest>maybe(), Keep.right())

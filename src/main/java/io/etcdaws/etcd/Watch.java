@@ -49,7 +49,12 @@ public final class Watch implements Closeable {
         // No fragments: etcd needs minutes of CPU time to cut a million deletions into them. An answer is read as a
         // stream instead.
         ProtobufWriter create = new ProtobufWriter().bytes(1, ALL).bytes(2, ALL).number(3, revision);
-        return new GrpcCall(api.conversation().connections(), api.baseUrl(), "Watch/Watch", LONGEST_SILENCE)
+        return new GrpcCall(
+                        api.conversation().connections(),
+                        api.baseUrl(),
+                        "Watch/Watch",
+                        LONGEST_SILENCE,
+                        new GatheringTransport())
                 .start(new ProtobufWriter().message(1, create), token)
                 .thenApply(answers -> new Watch(answers, cluster));
     }

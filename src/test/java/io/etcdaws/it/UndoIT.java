@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -50,6 +49,11 @@ class UndoIT extends WholeProgramTest {
         return printed.replaceFirst("(?s).*run: etcd-aws ([^\n]*).*", "$1").replace(" --dry-run", "");
     }
 
+    private static String historyWithTimes(LabNode node) {
+        return Awaitility.await("a time for each change")
+                .until(() -> run(node, "history --prefix /app").succeeded(), it -> !it.contains("not recorded"));
+    }
+
     private static void assertSays(String printed, String... parts) {
         Stream.of(parts).forEach(part -> assertTrue(printed.contains(part), () -> part + " is not in " + printed));
     }
@@ -76,16 +80,13 @@ class UndoIT extends WholeProgramTest {
         put(node, "/app/\u001b[2J\n", "odd");
         String good = etcdctl(node, "get --prefix /app/");
         put(node, "/application", "before");
+        // Changes that reach the recorder together get the same time.
+        historyWithTimes(node);
         etcdctl(node, "del --prefix /app/");
         put(node, "/application", "after");
-        AtomicReference<String> history = new AtomicReference<>("");
-        Awaitility.await("a time for each change")
-                .until(() -> !history.updateAndGet(
-                                any -> run(node, "history --prefix /app").succeeded())
-                        .contains("not recorded"));
+        String listed = historyWithTimes(node);
         etcdctl(node, "compact --physical " + revision(node));
 
-        String listed = String.valueOf(history.get());
         assertSays(
                 listed,
                 "changed /app/color (4 bytes)\n",
