@@ -150,3 +150,16 @@ class ChangedNodeTest(unittest.TestCase):
             self.assertIn("nothing to change", node.run(*AGAIN, *settings))
             node.run(*AGAIN, "--etcd-set", "ETCD_SNAPSHOT_COUNT=")
             self.assertNotIn("ETCD_SNAPSHOT_COUNT", node.run("cat", "/etc/etcd-aws/etcd.env", "/etc/etcd-aws/setup.options"))
+
+    def test_theServiceSavesToADirectoryAndQuotesWhyEtcdExits(self) -> None:
+        with SecureCluster("member", size=1) as cluster:
+            (node,) = cluster.nodes
+            node.run("install", "-d", "-o", "etcd", "/mnt/backups")
+            node.run(*AGAIN, "--set", "ETCD_AWS_SNAPSHOT_LOCATION=file:///mnt/backups")
+            wait_until(lambda: node.run("find", "/mnt/backups", "-name", "*.drilled"), "a snapshot is saved, and has passed its drill")
+            cluster.etcdctl(node, "put", "greeting", "hello")
+            wait_until(lambda: "greeting" in node.try_run("sh", "-c", "zcat /mnt/backups/@changes/*/*/*.changes"), "the write is recorded")
+
+            node.run("sh", "-c", "echo ETCD_HEARTBEAT_INTERVAL=5000 >>/etc/etcd-aws/etcd.env; systemctl --no-block restart etcd")
+            wait_until(lambda: "--heartbeat-interval" in node.try_run("curl", "-s", "127.0.0.1:2378/status"), "the status has etcd's error")
+            self.assertEqual("", node.run("find", "/var/lib/etcd", "-name", "member.old-*"))
