@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Finds in etcd's output why it has exited. The result has no time in it, so that it is the same after each start. */
 public final class EtcdError {
@@ -20,9 +21,14 @@ public final class EtcdError {
 
     private EtcdError() {}
 
-    /** The last error that ends etcd. The oldest line comes first. */
+    /** The last error that ends etcd, unless etcd has served since. The oldest line comes first. */
     public static Optional<String> in(List<String> lines) {
+        int served = IntStream.range(0, lines.size())
+                .filter(at -> lines.get(at).contains("ready to serve client requests"))
+                .max()
+                .orElse(0);
         return lines.stream()
+                .skip(served)
                 .flatMap(line -> errorIn(line).stream())
                 // After it has logged a panic with its cause, etcd prints the first words again.
                 .reduce((earlier, later) ->

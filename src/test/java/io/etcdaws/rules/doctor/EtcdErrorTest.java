@@ -34,6 +34,14 @@ class EtcdErrorTest {
     }
 
     @Test
+    void anErrorBeforeEtcdLastServedIsNoReason() {
+        String served = "{\"level\":\"info\",\"msg\":\"ready to serve client requests\"}";
+
+        assertEquals(Optional.empty(), EtcdError.in(List.of("panic: corrected", served)));
+        assertEquals(Optional.of("panic: new"), EtcdError.in(List.of("panic: corrected", served, "panic: new")));
+    }
+
+    @Test
     void anErrorThatEtcdSurvivesIsNoReason() {
         List<String> lines = List.of(
                 "{\"level\":\"error\",\"msg\":\"failed to dial\"}",
