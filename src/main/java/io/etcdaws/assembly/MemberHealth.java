@@ -8,10 +8,13 @@ import io.etcdaws.etcd.DiskKeeper;
 import io.etcdaws.etcd.DiskSpace;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.LeadershipKeeper;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.management.Status;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Witnesses;
+import io.etcdaws.peersfile.WitnessFile;
 import io.etcdaws.reconcile.InterventionAudit;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.RoundListener;
@@ -19,6 +22,7 @@ import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.comparison.Findings;
 import io.etcdaws.rules.maintenance.Intervention;
 import io.etcdaws.rules.membership.Reason;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,11 +65,16 @@ final class MemberHealth {
     }
 
     RoundListener start(ActorContext<?> context, Settings settings, HttpEtcdClient client) {
+        WitnessFile file = new WitnessFile(settings.peersFile().path());
+        file.read().map(Findings::beginningWith).ifPresent(stored -> findings.compareAndSet(Findings.NONE, stored));
         Duration round = settings.reconcile().interval();
         var comparisons = context.spawn(
                 ComparisonKeeper.create(
                         new ComparisonKeeper.Parts(
-                                new Comparer(client, settings.etcd()::endpoint), findings, this::audit),
+                                new Comparer(client, settings.etcd()::endpoint),
+                                findings,
+                                it -> store(it, file),
+                                this::audit),
                         ComparisonSchedule.of(round, settings.compareIntervalPerGigabyte())),
                 "comparison-keeper");
         var leadership = context.spawn(
@@ -88,6 +97,16 @@ final class MemberHealth {
             comparisons.tell(new ComparisonKeeper.Observed(seen));
             leadership.tell(new LeadershipKeeper.Observed(seen));
         });
+    }
+
+    private static void store(Witnesses witnesses, WitnessFile file) {
+        try {
+            if (!file.read().equals(Optional.of(witnesses))) {
+                file.write(witnesses);
+            }
+        } catch (IOException e) {
+            log.warn("cannot note the voters of the last comparison beside the peers file: {}", FileErrors.describe(e));
+        }
     }
 
     private void audit(Observation seen, Intervention intervention, ChangeOutcome outcome) {

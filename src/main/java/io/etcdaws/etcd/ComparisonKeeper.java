@@ -8,6 +8,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.model.Witnesses;
 import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.comparison.CorruptAlarm;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -46,8 +48,13 @@ public final class ComparisonKeeper extends AbstractBehavior<ComparisonKeeper.Co
      * The collaborators of the keeper.
      *
      * @param findings holds them, also while a new configuration replaces the keeper
+     * @param store keeps the witnesses for the next process. It may block
      */
-    public record Parts(Comparer comparer, AtomicReference<Findings> findings, Interventions interventions) {}
+    public record Parts(
+            Comparer comparer,
+            AtomicReference<Findings> findings,
+            Consumer<Witnesses> store,
+            Interventions interventions) {}
 
     private final Parts parts;
     private ComparisonSchedule schedule;
@@ -97,12 +104,15 @@ public final class ComparisonKeeper extends AbstractBehavior<ComparisonKeeper.Co
             busy = true;
             schedule = schedule.started(seen, view);
             CorruptAlarm known = alarm;
-            Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
             getContext()
                     .pipeToSelf(
-                            CompletableFuture.supplyAsync(() -> compare(seen, view, known), blocking),
+                            CompletableFuture.supplyAsync(() -> compare(seen, view, known), blocking()),
                             (result, why) -> why == null ? new Compared(result, seen, view) : new Failed(why));
         }
+    }
+
+    private Executor blocking() {
+        return getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     private Comparison compare(Observation seen, ClusterView view, CorruptAlarm known) {
@@ -127,6 +137,7 @@ public final class ComparisonKeeper extends AbstractBehavior<ComparisonKeeper.Co
         Findings before = parts.findings().get();
         Findings after = before.after(comparison, message.seen().now());
         parts.findings().set(after);
+        after.lasting().ifPresent(it -> blocking().execute(() -> parts.store().accept(it)));
         report(comparison, after);
         after.newProof(before, message.view())
                 .ifPresent(proof -> parts.interventions()

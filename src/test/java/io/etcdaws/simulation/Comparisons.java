@@ -23,12 +23,13 @@ import java.util.Set;
 final class Comparisons {
     private final Simulation world;
     private final SimulatedInstance machine;
-    private Findings findings = Findings.NONE;
+    private Findings findings;
     private CorruptAlarm alarm = CorruptAlarm.NONE;
 
     Comparisons(Simulation world, SimulatedInstance machine) {
         this.world = world;
         this.machine = machine;
+        this.findings = machine.witnesses.map(Findings::beginningWith).orElse(Findings.NONE);
     }
 
     Agreement agreement() {
@@ -64,6 +65,7 @@ final class Comparisons {
         Comparison comparison = new Comparison(view.voters(), readings, Map.of());
         findings =
                 findings.about(new Identity(own.id(), view.id()), view.voters()).after(comparison, seen.now());
+        machine.witnesses = findings.lasting();
         if (CorruptAlarm.isRaised(view)
                 && alarm.end(Set.of(new MemberId(0)), view, comparison).isPresent()) {
             world.note(machine.id.value(), "ends the alarm");

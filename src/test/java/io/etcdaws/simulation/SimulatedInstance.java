@@ -7,6 +7,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.PeerUrl;
+import io.etcdaws.model.Witnesses;
 import io.etcdaws.rules.membership.Announcements;
 import io.etcdaws.rules.membership.Announcements.Rebalance;
 import io.etcdaws.rules.membership.Announcements.SpotAction;
@@ -29,6 +30,9 @@ final class SimulatedInstance {
 
     /** The members that the program has recorded as rebuilt. */
     final Set<MemberId> rebuilt = new HashSet<>();
+
+    /** The file beside the peers file. */
+    Optional<Witnesses> witnesses = Optional.empty();
 
     InstanceState state = InstanceState.PENDING;
 

@@ -7,6 +7,7 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.model.Witnesses;
 import io.etcdaws.rules.maintenance.Intervention;
 import io.etcdaws.rules.membership.Reason;
 import io.etcdaws.rules.membership.Rule;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 /**
  * What a node has learned from the comparisons of its member (rule {@code compare-data}).
  *
- * @param witnesses the voters at the last verdict. A later member has a copy of the leader's data, so it proves nothing about the leader
+ * @param witnesses the voters at the last verdict, see {@link Witnesses}
  * @param outvoted how often in a row a majority had other data than this member
  * @param differences how often in a row any members had different data
  * @param condition the last difference, once it has been seen often enough
@@ -38,12 +39,18 @@ public record Findings(
     public Findings about(Identity own, List<Member> voters) {
         return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
                 ? this
-                : new Findings(
-                        new Agreement(Verdict.UNKNOWN, Optional.of(own), Optional.empty(), List.of()),
-                        ids(voters),
-                        0,
-                        0,
-                        Optional.empty());
+                : beginningWith(new Witnesses(own, ids(voters)));
+    }
+
+    /** The findings of a new process. Without the witnesses of the last one, it would trust members that have copied wrong data. */
+    public static Findings beginningWith(Witnesses known) {
+        Agreement unknown = new Agreement(Verdict.UNKNOWN, Optional.of(known.of()), Optional.empty(), List.of());
+        return new Findings(unknown, known.voters(), 0, 0, Optional.empty());
+    }
+
+    /** What must outlive the process. */
+    public Optional<Witnesses> lasting() {
+        return agreement.of().map(own -> new Witnesses(own, witnesses));
     }
 
     /** Whether the last comparison has shown a difference that is not proven yet. */

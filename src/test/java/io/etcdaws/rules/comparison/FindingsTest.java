@@ -78,6 +78,16 @@ class FindingsTest {
     }
 
     @Test
+    void itProvesNothingAfterARestartEither() {
+        String copied = "a=1 b=2 d=2";
+        after(AGREES, copied);
+
+        findings = Findings.beginningWith(findings.lasting().orElseThrow());
+
+        assertEquals(Verdict.UNKNOWN, after(copied, copied, copied, copied));
+    }
+
+    @Test
     void aNewMemberConfirmsWhatTheOldOnesHaveFound() {
         assertEquals(Verdict.PROVEN_TO_DIFFER, after(AGREES, DIFFERS, "a=2 b=1 d=1", "a=2 b=1 d=1"));
     }
