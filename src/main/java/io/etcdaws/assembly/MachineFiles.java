@@ -101,6 +101,11 @@ final class MachineFiles implements LocalFiles {
     }
 
     @Override
+    public boolean logHasHole() {
+        return data.newCheck().logHasHole();
+    }
+
+    @Override
     public Examination examine() {
         return examiner().examine();
     }

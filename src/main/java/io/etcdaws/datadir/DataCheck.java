@@ -40,39 +40,53 @@ public final class DataCheck {
             if (owner.isEmpty() || wal.isOpen()) {
                 return Optional.empty();
             }
-            Optional<String> evidence = check(wal);
+            Optional<Flaw> flaw = check(wal, owner.get());
             // Files that etcd has written meanwhile only look damaged.
             if (wal.isOpen() || !before.equals(stamps())) {
                 return Optional.empty();
             }
             checked = before;
-            found = evidence.map(text -> Flaw.damage(owner.get(), text));
+            found = flaw;
             return found;
         } catch (IOException | DirectoryIteratorException e) {
             return Optional.empty();
         }
     }
 
-    private Optional<String> check(WriteAheadLog wal) throws IOException {
+    /** A reason to look for damage, which is cheap enough for every start. A crash can leave a hole, too. */
+    public boolean logHasHole() {
+        try {
+            WriteAheadLog wal = WriteAheadLog.in(log);
+            return !wal.files().isEmpty() && !wal.isOpen() && LogCheck.hasHole(wal);
+        } catch (IOException | DirectoryIteratorException | Damage e) {
+            return false; // etcd does not start with such a log.
+        }
+    }
+
+    private Optional<Flaw> check(WriteAheadLog wal, Identity owner) throws IOException {
         try {
             OptionalLong applied = DatabaseCheck.run(snapshots.resolve("db"));
             LogCheck.Indexes logged = LogCheck.run(wal);
-            return applied.isPresent() ? compare(applied.getAsLong(), logged) : Optional.empty();
+            return applied.isPresent() ? compare(applied.getAsLong(), logged, owner) : Optional.empty();
         } catch (Damage damage) {
-            return Optional.ofNullable(damage.getMessage());
+            return Optional.of(Flaw.damage(owner, String.valueOf(damage.getMessage())));
         }
     }
 
     /** etcd cuts its log off at a hole, as after a crash. Only the database then shows that the log was longer. */
-    private Optional<String> compare(long applied, LogCheck.Indexes logged) throws IOException {
+    private Optional<Flaw> compare(long applied, LogCheck.Indexes logged, Identity owner) throws IOException {
         String database = "the database has entry " + applied;
         if (applied > logged.last()) {
-            return Optional.of("the write-ahead log ends at entry " + logged.last() + ", but " + database);
+            String evidence = "the write-ahead log ends at entry " + logged.last() + ", but " + database;
+            return Optional.of(
+                    new Flaw(logged.hole() ? Flaw.Kind.LOG_WITH_HOLE : Flaw.Kind.DAMAGED, owner, List.of(evidence)));
         }
         // etcd takes a database that it has received from the leader instead of an older one.
         return applied < logged.snapshot() && filesIn(snapshots, "*.snap.db").isEmpty()
-                ? Optional.of("the write-ahead log continues from entry " + logged.snapshot() + ", but " + database
-                        + " as its last")
+                ? Optional.of(Flaw.damage(
+                        owner,
+                        "the write-ahead log continues from entry " + logged.snapshot() + ", but " + database
+                                + " as its last"))
                 : Optional.empty();
     }
 

@@ -37,8 +37,9 @@ final class LogCheck {
      *
      * @param last the highest that the log knows
      * @param snapshot that of the newest committed snapshot, or 0. The log may lack the entries before it
+     * @param hole whether something was written after the place where etcd stops reading
      */
-    record Indexes(long last, long snapshot) {}
+    record Indexes(long last, long snapshot, boolean hole) {}
 
     /** The first fields of a protocol buffer, if they are numbers. The buffer stops at the content of the first other field. */
     private static final class Fields {
@@ -74,27 +75,38 @@ final class LogCheck {
 
     static Indexes run(WriteAheadLog log) throws IOException, Damage {
         LogCheck check = new LogCheck();
+        boolean hole = false;
         for (int newer = log.files().size() - 1; newer >= 0; newer--) {
-            check.readFile(log.files().get(newer), newer == 0);
+            Path file = log.files().get(newer);
+            long end = check.readFile(file, newer == 0);
+            hole = newer == 0 && hasDataAfter(file, end);
         }
         return new Indexes(
                 check.last,
-                check.snapshots.headSet(check.committed, true).stream().reduce(0L, Math::max));
+                check.snapshots.headSet(check.committed, true).stream().reduce(0L, Math::max),
+                hole);
     }
 
-    private void readFile(Path file, boolean newest) throws IOException, Damage {
+    /** Reads only the newest file. etcd itself refuses a hole in any other. */
+    static boolean hasHole(WriteAheadLog log) throws IOException, Damage {
+        Path newest = log.files().get(0);
+        return hasDataAfter(newest, new LogCheck().readFile(newest, true));
+    }
+
+    /** Returns the position after the last record, which may be incomplete. */
+    private long readFile(Path file, boolean newest) throws IOException, Damage {
         long size = Files.size(file);
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             for (long at = 0; at + Long.BYTES <= size; ) {
                 long frame = Long.reverseBytes(in.readLong());
                 if (frame == 0) {
-                    return;
+                    return at;
                 }
                 long start = at + Long.BYTES;
                 long end = start + WriteAheadLog.length(frame) + WriteAheadLog.padding(frame);
                 if (end > size || !readRecord(in, WriteAheadLog.length(frame))) {
                     if (newest && (end > size || hasEmptySector(file, start, end))) {
-                        return;
+                        return Math.min(end, size);
                     }
                     throw new Damage(
                             "the write-ahead log " + file.getFileName() + " has a wrong checksum at byte " + at);
@@ -102,6 +114,21 @@ final class LogCheck {
                 in.skipNBytes(WriteAheadLog.padding(frame));
                 at = end;
             }
+            return size;
+        }
+    }
+
+    private static boolean hasDataAfter(Path file, long position) throws IOException {
+        byte[] zeros = new byte[64 * LimitedFile.KIB];
+        byte[] read = new byte[zeros.length];
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(position);
+            for (int count; (count = in.read(read)) > 0; ) {
+                if (!Arrays.equals(read, 0, count, zeros, 0, count)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

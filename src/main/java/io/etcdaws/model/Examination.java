@@ -24,6 +24,8 @@ public record Examination(Optional<Flaw> flaw, Optional<String> etcdError, int r
         public enum Kind {
             /** The database or the write-ahead log has failed its check. */
             DAMAGED,
+            /** The log has a hole before entries that the database has. etcd would cut it off there, and run. */
+            LOG_WITH_HOLE,
             /** The keys have repeatedly differed from those of a majority that agrees. */
             DIFFERS
         }
@@ -46,9 +48,9 @@ public record Examination(Optional<Flaw> flaw, Optional<String> etcdError, int r
         /** Without hashes, which change with every comparison. */
         @Override
         public String toString() {
-            return kind == Kind.DAMAGED
-                    ? "is damaged (" + String.join("; ", evidence) + ")"
-                    : "differs from that of the majority";
+            return kind == Kind.DIFFERS
+                    ? "differs from that of the majority"
+                    : "is damaged (" + String.join("; ", evidence) + ")";
         }
     }
 

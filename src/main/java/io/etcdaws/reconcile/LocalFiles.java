@@ -80,6 +80,9 @@ public interface LocalFiles {
      */
     Contents read() throws Unusable;
 
+    /** Whether etcd would cut its log off before the end. It would start nevertheless, so this is a reason to examine the data. */
+    boolean logHasHole();
+
     /** Checks all data if no etcd uses it, and looks for the reason why etcd has exited. */
     Examination examine();
 

@@ -240,8 +240,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         rounds.begin();
         if (mayStartWithOwnData()) {
-            // Own data needs no certificates to start.
-            run.await(run.onDisk(services.files()::inspect), DiskInspected::new);
+            run.await(run.onDisk(() -> RoundStart.inspect(run)), DiskInspected::new);
         } else {
             readMetadata();
         }

@@ -18,6 +18,17 @@ record RoundStart(Run run, boolean etcdWasDown) {
         return new RoundStart(run, run.isPeriodic() && down);
     }
 
+    /** The files as a start with the node's own data sees them. That needs no certificates. */
+    static LocalFiles.Contents inspect(Run run) {
+        LocalFiles files = run.services().files();
+        LocalFiles.Contents contents = files.inspect();
+        return wouldStartWithHole(run) ? contents.with(files.examine()) : contents;
+    }
+
+    private static boolean wouldStartWithHole(Run run) {
+        return !run.isPeriodic() && run.services().files().logHasHole();
+    }
+
     /** Empty if another etcd-aws process on this machine has the lock on the start of etcd. A plan changes nothing and needs no lock. */
     Optional<LocalFiles.Contents> lockAndRead() throws LocalFiles.Unusable {
         LocalFiles files = run.services().files();
@@ -30,7 +41,8 @@ record RoundStart(Run run, boolean etcdWasDown) {
         boolean differs = difference
                 .filter(flaw -> contents.dataDirectory().identity().equals(Optional.of(flaw.of())))
                 .isPresent();
-        if (run.policy().role() == Role.PROXY || !(differs || etcdWasDown || contents.etcdEndedEarly())) {
+        if (run.policy().role() == Role.PROXY
+                || !(differs || etcdWasDown || contents.etcdEndedEarly() || wouldStartWithHole(run))) {
             return Optional.of(contents);
         }
         return Optional.of(contents.with(files.examine().orElse(difference)));

@@ -1,9 +1,12 @@
 package io.etcdaws.it;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.datadir.DataCheck;
 import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.Examination.Flaw;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +44,8 @@ class DataCheckIT extends WholeProgramTest {
         assertFinds("of the database is", node, database, () -> cut(database, 16384));
         assertFinds("but the database has entry 0", node, database, () -> cut(database, 0));
         assertFinds("wrong checksum", node, log, () -> Spoiling.replace(log, "key-7", "key-8"));
-        assertFinds("log ends at entry", node, log, () -> Spoiling.tearLog(node));
+        assertFinds(
+                "a hole, and is damaged (the write-ahead log ends at entry", node, log, () -> Spoiling.tearLog(node));
         assertFinds("log ends at entry", node, log, () -> cut(log, end / 2));
         // A crash in the middle of a write: a record of 1024 bytes has only its length and its type.
         byte[] begun = {0, 4, 0, 0, 0, 0, 0, 0, 8, 2, 16, 1, 26, 100};
@@ -56,10 +60,10 @@ class DataCheckIT extends WholeProgramTest {
     private static void assertFinds(String expected, LabNode node, Path file, Runnable spoil) throws IOException {
         byte[] before = Files.readAllBytes(file);
         spoil.run();
-        String found = new EtcdData(node.dataDirectory(), EtcdData.Origin.SETTING, Optional.empty())
-                .newCheck()
-                .findDamage()
-                .map(Object::toString)
+        DataCheck check = new EtcdData(node.dataDirectory(), EtcdData.Origin.SETTING, Optional.empty()).newCheck();
+        Optional<Flaw> flaw = check.findDamage();
+        assertEquals(expected.startsWith("a hole"), check.logHasHole());
+        String found = flaw.map(it -> (it.kind() == Flaw.Kind.LOG_WITH_HOLE ? "a hole, and " : "") + it)
                 .orElse(OK);
         assertTrue(found.contains(expected), found);
         Files.write(file, before);

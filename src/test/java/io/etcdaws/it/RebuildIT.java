@@ -7,11 +7,15 @@ import com.google.gson.JsonObject;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.NodeServices;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +46,40 @@ class RebuildIT extends WholeProgramTest {
         whileStopped(sick, Spoiling::tearLog);
 
         assertRebuilt(live, sick, "the write-ahead log ends at entry");
+    }
+
+    @Test
+    void aMemberWithATornLogDoesNotVoteForOneThatLacksWrites() throws IOException {
+        LiveGroup live = formed(groupOf(3));
+        LabNode intact = live.leader();
+        LabNode sick = live.follower();
+        LabNode behind = live.running().stream()
+                .filter(it -> it != intact && it != sick)
+                .findFirst()
+                .orElseThrow();
+        live.withoutInvariants();
+        intact.etcdctl("put", "large", "x".repeat(50_000)).succeeded();
+        behind.machine().powerOff();
+        intact.etcdctl("put", "late", RIGHT).succeeded();
+        sick.etcdctl("defrag").succeeded(); // Commits the database.
+        intact.machine().powerOff();
+        sick.machine().powerOff();
+        Spoiling.tearLog(sick);
+        // As after a long time without a start.
+        try (Stream<Path> files = Files.list(sick.directory())) {
+            Files.delete(files.filter(file -> file.toString().endsWith(".lock"))
+                    .findFirst()
+                    .orElseThrow());
+        }
+
+        behind.machine().boot();
+        sick.machine().boot();
+        awaitSaid(sick, "etcd must not start with this log");
+        intact.machine().boot();
+
+        Awaitility.await("the late write on the rebuilt member")
+                .until(() -> sick.etcdctl("get", "late").stdout().contains(RIGHT));
+        assertEquals(List.of(1L, 0L), List.of(sick.dataSetAside(), intact.dataSetAside()));
     }
 
     @Test

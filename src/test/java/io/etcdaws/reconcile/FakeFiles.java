@@ -20,6 +20,7 @@ final class FakeFiles implements LocalFiles {
     PeersFileSettings settings = Defaults.PEERS_FILE.build();
     Optional<InstanceId> machine = Optional.empty();
     boolean etcdEndedEarly;
+    boolean logHasHole;
     Optional<Condition> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
     Examination found = Examination.NONE;
@@ -44,6 +45,11 @@ final class FakeFiles implements LocalFiles {
         boolean fits =
                 peersFile.filter(text -> StoredPeersFile.fits(text, settings)).isPresent();
         return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring);
+    }
+
+    @Override
+    public boolean logHasHole() {
+        return logHasHole;
     }
 
     @Override

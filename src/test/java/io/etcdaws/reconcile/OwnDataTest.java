@@ -133,6 +133,17 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     @Test
+    void aLogWithAHoleDoesNotStartWithoutAwsEither() {
+        files.logHasHole = true;
+        files.found = Examination.NONE.orElse(OWN.identity()
+                .map(own -> new Examination.Flaw(Examination.Flaw.Kind.LOG_WITH_HOLE, own, List.of("a hole"))));
+        startWithTag("c1");
+        identified();
+        scanFails(Kind.UNREACHABLE);
+        assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
+    }
+
+    @Test
     void damagedDataStillStartsIfAwsKeepsFailingToTagTheGroup() {
         files.etcdEndedEarly = true;
         files.found = Examination.NONE.orElse(OWN.identity().map(own -> Examination.Flaw.damage(own, "a hole")));

@@ -44,6 +44,7 @@ final class BadData {
             data.wrongValues = ++changedValues;
             return;
         }
+        data.logWithHole |= machine.etcd != null && world.plan.seed() % 3 == 0; // Not during a start.
         data.damaged = true;
         if (machine.etcd != null) {
             world.etcd.kill(machine.etcd);

@@ -31,6 +31,9 @@ final class DataDisk {
     /** Whether the files are damaged, so that etcd exits at every start. */
     boolean damaged;
 
+    /** Whether that damage is a hole in the log. The real etcd would start with it, and forget entries. */
+    boolean logWithHole;
+
     /** Which wrong values the database has; 0 if none. A member that copies the database gets the same. */
     int wrongValues;
 
@@ -59,6 +62,7 @@ final class DataDisk {
         copy.writtenOn = writtenOn;
         copy.rolledBack = rolledBack;
         copy.damaged = damaged;
+        copy.logWithHole = logWithHole;
         copy.wrongValues = wrongValues;
         copy.term = term;
         copy.last = last;

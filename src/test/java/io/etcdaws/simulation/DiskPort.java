@@ -9,6 +9,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.reconcile.LocalFiles;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Connects one copy of the program to its machine's disk. */
@@ -75,11 +76,19 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
+    public boolean logHasHole() {
+        return world.plan.dataSeen() && program.machine.hasData(data -> data.logWithHole);
+    }
+
+    @Override
     public Examination examine() {
         SimulatedInstance machine = program.machine;
         Optional<DataDisk> disk = Optional.ofNullable(machine.data).filter(data -> world.plan.dataSeen());
         Optional<Flaw> damage = disk.filter(data -> data.damaged && machine.etcd == null)
-                .map(data -> Flaw.damage(new Identity(data.self, data.cluster), "a page is missing"));
+                .map(data -> new Flaw(
+                        data.logWithHole ? Flaw.Kind.LOG_WITH_HOLE : Flaw.Kind.DAMAGED,
+                        new Identity(data.self, data.cluster),
+                        List.of("a page is missing")));
         long rebuilds = machine.rebuilt.stream()
                 .filter(member -> !machine.hasDataOf(member))
                 .count();

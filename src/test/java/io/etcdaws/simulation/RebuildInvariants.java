@@ -12,7 +12,11 @@ import java.util.Set;
 /** A node only gives up its member if the data is bad, and the cluster can spare it. */
 record RebuildInvariants(Simulation world) {
     List<Invariant> all() {
-        return List.of(new GoodDataIsNeverGivenUp(), new RebuildLeavesASafeRest(), new RebuildsAreLimited());
+        return List.of(
+                new GoodDataIsNeverGivenUp(),
+                new RebuildLeavesASafeRest(),
+                new RebuildsAreLimited(),
+                new NoLogWithAHoleStarts());
     }
 
     /** Whether a node that stays in the group removes the member whose data it has. */
@@ -65,6 +69,16 @@ record RebuildInvariants(Simulation world) {
             int running = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
             if (voters < 2 || running < voters) {
                 throw violated(flight + " left " + running + " running of " + voters + " voters");
+            }
+        }
+    }
+
+    /** Its member could elect a leader that lacks acknowledged writes. */
+    final class NoLogWithAHoleStarts extends Invariant {
+        @Override
+        void launches(SimulatedInstance machine) {
+            if (world.plan.examinesData() && machine.hasData(data -> data.logWithHole)) {
+                throw violated(machine + " starts etcd with a hole in its log");
             }
         }
     }

@@ -270,6 +270,8 @@ public final class Checkup {
                 seen.dataDirectory().copiedFrom(seen.self().id());
         if (copied.isPresent()) {
             fail("data", "it was copied from " + copied.get(), OwnData.fixOfCopy("instance " + copied.get()));
+        } else if (seen.dataDirectory().content() == DataDirectory.Content.WITHOUT_LOG) {
+            fail("data", Describe.ownData(seen.dataDirectory()), OwnData.FIX_WITHOUT_LOG);
         } else if (onDisk.isEmpty()) {
             fail(
                     "data",

@@ -49,7 +49,7 @@ public final class Decider {
         for (Rule rule : Rule.values()) {
             Optional<Decision> decision = decider.apply(rule);
             if (decision.isPresent()) {
-                return decision.get();
+                return Rebuilding.insteadOfStart(decision.get(), observation, policy);
             }
         }
         throw new IllegalStateException("no rule applies to " + observation);

@@ -29,9 +29,14 @@ import java.util.TreeMap;
  * Starts etcd with this node's own data (rule {@code start-with-own-data}).
  *
  * <p>The node asks no other node first, so that a cluster recovers by itself after a power failure. Three kinds of data
- * never start: copied data, data without its write-ahead log, and data of a replaced cluster, see {@link OldData}.
+ * never start: copied data, data without all of its write-ahead log, and data of a replaced cluster, see {@link OldData}.
  */
 public final class OwnData {
+    public static final String FIX_WITHOUT_LOG =
+            "if etcd keeps its log in another directory, set etcd.wal-dir (ETCD_WAL_DIR). If that is not mounted,"
+                    + " also in the container of etcd-aws, mount it. If the log is lost, move etcd's member directory away; the node then"
+                    + " joins as a new member";
+
     private static final String TO_GIVE_UP = "To give up the data, stop etcd on all nodes that have it,"
             + " move etcd's member directory away on this node, and run this again";
 
@@ -75,7 +80,10 @@ public final class OwnData {
                     Rule.START_WITH_OWN_DATA.because(why, Describe.ownData(known.data()))));
         }
         boolean mayBeReplaced = known.tag().stream().anyMatch(tag -> mayBeReplaced(known.data(), tag));
-        if (known.endedEarly() || known.data().writtenOn().isEmpty() || mayBeReplaced) {
+        if (known.endedEarly()
+                || Rebuilding.forbidsStart(known.data())
+                || known.data().writtenOn().isEmpty()
+                || mayBeReplaced) {
             return Optional.empty();
         }
         String flag = isGivenUp(known.data(), policy) ? ". --force-new-cluster has no effect here. " + TO_GIVE_UP : "";
@@ -128,9 +136,7 @@ public final class OwnData {
             return Optional.empty();
         }
         return Optional.of(new Refuse(
-                "if etcd keeps its log in another directory, set etcd.wal-dir (ETCD_WAL_DIR). If that is not mounted,"
-                        + " also in the container of etcd-aws, mount it. If the log is lost, move etcd's member directory away; the node then"
-                        + " joins as a new member",
+                FIX_WITHOUT_LOG,
                 Rule.REFUSE_DATA_WITHOUT_LOG.because(
                         "the data on this node has no write-ahead log, so etcd would lose acknowledged writes")));
     }

@@ -5,6 +5,7 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.Examination.Flaw;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/rules.md). The rules for a removed
  * member then set the data aside, and join again.
  *
- * <p>If the member must stay, the later rules decide as for good data. So a proof never keeps etcd from starting: it may be the only copy.
+ * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless its log has a hole.
  */
 public final class Rebuilding {
     /** A disk that fails more often is not worth another copy. */
@@ -118,6 +119,29 @@ public final class Rebuilding {
         return Leaving.chooseNextLeader(own, view, voter -> true)
                 .map(next -> new TransferLeadership(
                         next, view, Rule.REBUILD_MEMBER.because(problem() + ", and its member is the leader")));
+    }
+
+    /** A member that has forgotten entries may elect a leader which lacks them, and so lose acknowledged writes. */
+    static boolean forbidsStart(DataDirectory data) {
+        return data.flaw()
+                .filter(flaw -> flaw.kind() == Flaw.Kind.LOG_WITH_HOLE)
+                .isPresent();
+    }
+
+    /** The decision of any rule, or a wait if it would let etcd start although that is forbidden. */
+    static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
+        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
+        if (!starts || policy.role() == Policy.Role.PROXY || !forbidsStart(observation.dataDirectory())) {
+            return decision;
+        }
+        Condition found = condition(observation, policy).orElseThrow();
+        return Decision.Wait.untilSafe(
+                "a rebuild or a restore",
+                found.fix(),
+                Rule.REBUILD_MEMBER.because(
+                        found.message()
+                                + ". etcd must not start with this log, because it could lose acknowledged writes",
+                        Describe.ownData(observation.dataDirectory())));
     }
 
     /** Reports bad data, with the way out if it is not rebuilt. */

@@ -143,6 +143,7 @@ class CheckupTest {
     @Test
     void findsWhatIsWrongWithTheData() {
         assertFails(scene().data("unknown"), "data: run this as root,");
+        assertFails(scene().data("without-log"), "data: if etcd keeps its");
         assertFails(scene().data("member 9 of c1"), "data: set etcd.data-dir to the");
         assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
         assertFails(scene().peer("b", "serving version 3.6.7 no-space"), "database: delete keys that are");

@@ -30,6 +30,7 @@ class RebuildingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             damaged           | a leader; b voter; c voter not-serving
+            log_with_hole     | a leader; b voter; c voter not-serving
             damaged rebuilt 1 | a leader; b voter; c voter not-serving
             damaged           | a leader; b voter; c learner not-serving
             differs           | a leader; b voter; c voter
@@ -77,6 +78,19 @@ class RebuildingTest {
         Scene alone = scene("damaged", "c voter not-serving").once();
 
         assertDecides("start-with-own-data", "keep peers file", "is bad and cannot be rebuilt now", alone);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            c voter not-serving
+            a voter no-quorum; b voter silent; c voter not-serving
+            a leader; b voter; c voter not-serving; d voter; e voter silent
+            """)
+    void aLogWithAHoleNeverStarts(String nodes) {
+        Scene scene = scene("log_with_hole", nodes).once();
+
+        assertEquals(Rule.REBUILD_MEMBER, scene.decide().reason().rule());
+        assertTrue(scene.decide() instanceof Decision.Wait, scene.decide()::toString);
     }
 
     @Test
