@@ -39,7 +39,7 @@ public record Findings(
     public Findings about(Identity own, List<Member> voters) {
         return agreement.of().filter(own::equals).isPresent() && voters.size() > 1
                 ? this
-                : beginningWith(new Witnesses(own, ids(voters)));
+                : beginningWith(new Witnesses(own, started(voters)));
     }
 
     /** The findings of a new process. Without the witnesses of the last one, it would trust members that have copied wrong data. */
@@ -62,7 +62,7 @@ public record Findings(
     public Findings after(Comparison comparison, Instant began) {
         int seen = comparison.showsDifference() ? differences + 1 : 0;
         Optional<Condition> found = comparison.condition().filter(it -> seen >= TIMES_FOR_PROOF);
-        Set<MemberId> voters = ids(comparison.voters());
+        Set<MemberId> voters = started(comparison.voters());
         if (hasOwn(comparison.majority())) {
             return new Findings(verdict(Verdict.AGREES, Optional.of(began), comparison), voters, 0, seen, found);
         }
@@ -111,6 +111,11 @@ public record Findings(
 
     private boolean hasOwn(List<Member> members) {
         return agreement.of().filter(own -> ids(members).contains(own.member())).isPresent();
+    }
+
+    /** A founder that has not started yet will copy the leader's data, like a new member. */
+    private static Set<MemberId> started(List<Member> voters) {
+        return ids(voters.stream().filter(Member::started).toList());
     }
 
     static Set<MemberId> ids(List<Member> members) {

@@ -8,11 +8,14 @@ import io.etcdaws.model.Agreement.Verdict;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.rules.membership.Scene;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -75,6 +78,17 @@ class FindingsTest {
         String copied = "a=1 b=2 d=2";
         assertEquals(Verdict.UNKNOWN, after(AGREES, "a=1 b=2", copied, copied, copied, copied));
         assertTrue(findings.condition().orElseThrow().message().contains("may have copied wrong data"));
+    }
+
+    @Test
+    void aFounderThatStartsLateProvesNothing() {
+        Comparison two = Comparisons.of("a=1 b=1");
+        Member c = Comparisons.member('c');
+        List<Member> voters = new ArrayList<>(two.voters());
+        voters.add(new Member(c.id(), c.name(), c.peerUrls(), List.of(), false));
+        findings = findings.about(OWN, voters).after(new Comparison(voters, two.readings(), Map.of()), now);
+
+        assertEquals(Verdict.UNKNOWN, after("a=1 b=2 c=2"));
     }
 
     @Test
