@@ -27,6 +27,8 @@ final class Recorder {
 
     private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
 
+    private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
+
     /**
      * The collaborators.
      *
@@ -60,6 +62,7 @@ final class Recorder {
     // On the monotonic clock.
     private Instant nextSave = Instant.MIN;
     private Instant nextUserCheck = Instant.MIN;
+    private Instant nextLossCheck = Instant.MIN;
     private WatchProgress progress = new WatchProgress(0, Instant.MIN);
 
     Recorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
@@ -77,7 +80,8 @@ final class Recorder {
 
     RecorderState state(Optional<RecorderState.Failure> failure) {
         boolean isCurrent = recording.isPresent() || failure.isPresent();
-        return new RecorderState(recording.isPresent(), saved.newest(), isCurrent ? unsavedFor() : behind, failure);
+        return new RecorderState(
+                recording.isPresent(), saved.newest(), isCurrent ? unsavedFor() : behind, failure, saved.lost());
     }
 
     /** Whether the store has refused a file, and not taken it since. */
@@ -130,6 +134,10 @@ final class Recorder {
             extra.sawUsers(member.usersVersion());
             nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
         }
+        if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextLossCheck)) {
+            saved.lookForLosses(parts.clock().instant(), turn.rank());
+            nextLossCheck = parts.monotonic().instant().plus(BETWEEN_LOSS_CHECKS);
+        }
     }
 
     /** Returns whether there was anything to write. */
@@ -160,8 +168,8 @@ final class Recorder {
             throws IOException {
         Optional<Exception> end = current.end();
         Instant now = parts.monotonic().instant();
-        progress = progress.reaching(current.received(), now);
-        if (end.isEmpty() && !progress.hasStalled(sightings.since(progress.revision()), now)) {
+        progress = progress.reaching(current.changes(), now);
+        if (end.isEmpty() && !progress.hasStalled(sightings.since(current.received()), now)) {
             return;
         }
         save(current, member, turn);
@@ -206,7 +214,7 @@ final class Recorder {
                     turn.rank());
         }
         recording = Optional.of(Recording.start(member, cluster, saved.revision(), sightings, parts));
-        progress = new WatchProgress(saved.revision(), parts.monotonic().instant());
+        progress = new WatchProgress(0, parts.monotonic().instant());
         nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
             log.info(

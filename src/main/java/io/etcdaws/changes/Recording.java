@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** One watch, whose changes a thread of its own puts into batches. So etcd never waits for the store. */
@@ -36,6 +37,8 @@ final class Recording implements Closeable {
 
     /** The thread holds it while a revision is incomplete. */
     private final ReentrantLock lock = new ReentrantLock(true);
+
+    private final AtomicLong changes = new AtomicLong();
 
     private Batch batch;
     private Instant lastAt = Instant.EPOCH;
@@ -79,6 +82,11 @@ final class Recording implements Closeable {
         return received;
     }
 
+    /** How many changes the watch has sent, also of a revision that is incomplete. */
+    long changes() {
+        return changes.get();
+    }
+
     /** Why no more changes will come. */
     Optional<Exception> end() {
         return end;
@@ -114,6 +122,7 @@ final class Recording implements Closeable {
         try {
             while (end.isEmpty()) {
                 watch.read(change -> {
+                    changes.incrementAndGet();
                     if (change.revision() > after) {
                         add(change);
                     }

@@ -43,7 +43,7 @@ public final class RecordingWatcher extends AbstractBehavior<RecordingWatcher.Co
 
     /** Stands in for the first report, so that a recorder which never makes one is noticed. */
     private static final RecorderState NO_REPORT =
-            new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty());
+            new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
 
     public sealed interface Command {}
 
@@ -77,6 +77,7 @@ public final class RecordingWatcher extends AbstractBehavior<RecordingWatcher.Co
     private Optional<ChangeFile> lastGap = Optional.empty();
     private Optional<Condition.Kind> logged = Optional.empty();
     private boolean reading;
+    private boolean filesHaveVanished;
 
     // On the monotonic clock.
     private Instant reportedAt = Instant.MIN;
@@ -123,6 +124,10 @@ public final class RecordingWatcher extends AbstractBehavior<RecordingWatcher.Co
     }
 
     private Behavior<Command> onReported(Reported message) {
+        if (message.state().lost().isPresent() && !message.state().lost().equals(state.lost())) {
+            filesHaveVanished = true;
+            lastGap = message.state().lost();
+        }
         state = message.state();
         reportedAt = parts.monotonic().instant();
         lastGap = state.newest().filter(ChangeFile::gap).or(() -> lastGap);
@@ -156,6 +161,12 @@ public final class RecordingWatcher extends AbstractBehavior<RecordingWatcher.Co
         boolean complete = restorable
                 .filter(it -> !it.spans().isEmpty() && !it.endsInGap())
                 .isPresent();
+        // A read that is under way may have begun before they vanished.
+        if (filesHaveVanished && !reading) {
+            filesHaveVanished = false;
+            readAt = Instant.MIN;
+            nextFullRead = Instant.MIN;
+        }
         Instant due = readAt.plus(complete ? BETWEEN_READS : WHILE_SNAPSHOT_IS_AWAITED);
         if (!reading && !now.isBefore(due) && !now.isBefore(nextAttempt)) {
             read(cluster.get(), seen.orElseThrow(), !now.isBefore(nextFullRead));

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ final class SavedChanges {
     private final Snapshots snapshots;
     private final ChangeFiles files;
     private final ExtraSnapshots extra;
+    private final LossCheck losses;
 
     /** The last two files of the present recording: a rival may always save just after this node has looked. */
     private final Deque<ChangeFile> own = new ArrayDeque<>();
@@ -35,15 +37,22 @@ final class SavedChanges {
     private long snapshotRevision;
 
     private long bytesSinceSnapshot;
+    private Optional<ChangeFile> lost = Optional.empty();
 
     SavedChanges(Snapshots snapshots, ClusterId cluster, ExtraSnapshots extra) {
         this.snapshots = snapshots;
         this.files = snapshots.changesOf(cluster);
         this.extra = extra;
+        this.losses = new LossCheck(snapshots, files);
     }
 
     Optional<ChangeFile> newest() {
         return newest;
+    }
+
+    /** The revisions that the store was last found to have lost, as a gap. */
+    Optional<ChangeFile> lost() {
+        return lost;
     }
 
     /** The revision after which the recording goes on; 0 while there is nothing that changes could be added to. */
@@ -125,6 +134,26 @@ final class SavedChanges {
             if (isBacklogTooLong()) {
                 extra.want("a restore would have to replay too many changes");
             }
+        }
+    }
+
+    /** Asks for a snapshot if files have vanished from the store. */
+    void lookForLosses(Instant now, int rank) throws IOException {
+        OptionalLong first = losses.firstLost(revision());
+        if (first.isEmpty()
+                || (extra.isPending()
+                        && lost.filter(it -> it.first() == first.getAsLong()).isPresent())) {
+            return;
+        }
+        lost = Optional.of(new ChangeFile(first.getAsLong(), revision(), now, rank, true));
+        // A snapshot that is on its way ends this gap, too.
+        if (!extra.isPending()) {
+            log.warn(
+                    "files have vanished from {}, so {} can be restored. Saving a new snapshot. Check that the location stays mounted,"
+                            + " and that nothing else deletes files there",
+                    snapshots,
+                    first.getAsLong() == 1 ? "nothing" : "nothing after revision " + (first.getAsLong() - 1));
+            extra.want("files have vanished from the store");
         }
     }
 

@@ -22,12 +22,12 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FetchedChangesTest {
+public class FetchedChangesTest {
     @TempDir
     Path directory = Path.of("unset");
 
     /** Revision N writes one key, N seconds after T0. */
-    static byte[] content(long first, long last) throws IOException {
+    public static byte[] content(long first, long last) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ChangeWriter writer = new ChangeWriter(bytes, Samples.CLUSTER)) {
             for (long revision = first; revision <= last; revision++) {

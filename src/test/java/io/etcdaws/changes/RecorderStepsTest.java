@@ -10,6 +10,7 @@ import io.etcdaws.etcd.FakeChangeSource;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.rules.backup.ChangeFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,10 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecorderStepsTest {
     private final RecordingCluster cluster;
     private final FakeChangeSource etcd;
+    private final Path directory;
 
     RecorderStepsTest(@TempDir Path directory) throws IOException {
         cluster = new RecordingCluster(directory);
         etcd = cluster.etcd;
+        this.directory = directory;
     }
 
     @AfterEach
@@ -263,6 +266,78 @@ class RecorderStepsTest {
 
         assertEquals(2, etcd.watchesBegun());
         assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void waitsForARevisionThatArrivesSlowly() throws IOException {
+        cluster.interval = Duration.ofMinutes(1);
+        cluster.start("a");
+        cluster.idle(1);
+        etcd.keysPerRevision = 100;
+        etcd.allowBytes(0);
+        long large = etcd.write(1);
+        for (int step = 0; step < 5; step++) {
+            etcd.allowBytes(200);
+            cluster.idle(10);
+        }
+        etcd.allowBytes(Integer.MAX_VALUE);
+        cluster.idle(60);
+
+        assertEquals(1, etcd.watchesBegun());
+        assertEquals(large, cluster.restorableFrom(1));
+    }
+
+    private void assertRestorable(long revision) throws IOException {
+        List<Long> snapshots = cluster.snapshotRevisions();
+        assertEquals(revision, cluster.restorableFrom(snapshots.get(snapshots.size() - 1)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"store, 0", "store, 1", "store/@changes, 1"})
+    void savesASnapshotIfFilesVanish(String gone, int writesPerTick) throws IOException {
+        Program program = cluster.start("a");
+        cluster.busy(20);
+        cluster.idle(20);
+
+        Files.move(directory.resolve(gone), directory.resolve("away"));
+        cluster.run(Duration.ofSeconds(35), writesPerTick);
+        cluster.idle(5);
+
+        assertTrue(program.state.lost().isPresent());
+        assertRestorable(etcd.write(0));
+    }
+
+    /** The shortest absence falls between two checks. In the others, the new snapshot vanishes, too. */
+    @ParameterizedTest
+    @CsvSource({"12, 1", "40, 1", "100, 1", "100, 0"})
+    void savesASnapshotIfTheDirectoryWasUnmountedForAWhile(int seconds, int writesPerTick) throws IOException {
+        cluster.start("a");
+        cluster.busy(35);
+        Files.move(directory.resolve("store"), directory.resolve("mount"));
+        cluster.busy(12);
+        cluster.run(Duration.ofSeconds(seconds - 12), writesPerTick);
+        Files.move(directory.resolve("store"), directory.resolve("below"));
+        Files.move(directory.resolve("mount"), directory.resolve("store"));
+
+        cluster.run(Duration.ofSeconds(65), writesPerTick);
+        cluster.idle(5);
+
+        assertRestorable(etcd.write(0));
+    }
+
+    @Test
+    void looksForLostFilesWithTwoListingsAMinuteAndWithNoneWhileIdle() {
+        Program program = cluster.start("a");
+        cluster.busy(10);
+        int before = cluster.store.listings;
+        cluster.busy(120);
+        assertEquals(4, cluster.store.listings - before);
+
+        cluster.idle(40);
+        before = cluster.store.listings;
+        cluster.idle(120);
+        assertEquals(before, cluster.store.listings);
+        assertEquals(Optional.empty(), program.state.lost());
     }
 
     @Test

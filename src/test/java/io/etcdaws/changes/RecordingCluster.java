@@ -45,7 +45,8 @@ final class RecordingCluster implements AutoCloseable {
         final Observation seen;
         final RecorderSteps steps;
         Agreement agreement = Agreement.UNKNOWN;
-        RecorderState state = new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty());
+        RecorderState state =
+                new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
         private Instant nextStep = clock.instant();
 
         private Program(String node) {

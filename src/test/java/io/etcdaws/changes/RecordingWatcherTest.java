@@ -50,8 +50,8 @@ class RecordingWatcherTest {
     private void reportAfter(long seconds, ChangeFile newest) {
         after(
                 seconds,
-                new RecordingWatcher.Reported(
-                        new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty())));
+                new RecordingWatcher.Reported(new RecorderState(
+                        true, Optional.of(newest), Duration.ZERO, Optional.empty(), Optional.empty())));
     }
 
     private RecordingHealth health() {
@@ -105,6 +105,26 @@ class RecordingWatcherTest {
         store.files.keySet().removeIf(name -> name.contains("_11_"));
         reportAfter(1800, newest);
         assertEquals(List.of("30-40"), spans());
+    }
+
+    @Test
+    void showsAtOnceThatFilesHaveVanishedUntilASnapshotEndsTheGap() {
+        ChangeFile newest = write(21, 30, false);
+        reportAfter(300, newest);
+        store.files.keySet().removeIf(name -> name.contains("_21_"));
+        Optional<ChangeFile> lost = Optional.of(new ChangeFile(21, 30, now, 0, true));
+        RecordingWatcher.Reported report = new RecordingWatcher.Reported(
+                new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), lost));
+
+        after(2, report);
+        assertEquals(List.of("10-20"), spans());
+        assertEquals(
+                Optional.of(Condition.Kind.RECORDING_GAP), health().condition().map(Condition::kind));
+
+        snapshot(30);
+        after(15, report);
+        assertEquals(List.of("10-20", "30-30"), spans());
+        assertEquals(Optional.empty(), health().condition());
     }
 
     @Test

@@ -22,10 +22,12 @@ public final class FakeChangeSource implements ChangeSource {
 
     public boolean isDown;
     public long usersVersion;
+    public volatile int keysPerRevision = 1;
 
     private final List<Answers> watches = new ArrayList<>();
     private long revision = 1;
     private long compacted;
+    private long allowedBytes = Long.MAX_VALUE;
 
     /** Returns the last revision. */
     public synchronized long write(long revisions) {
@@ -42,6 +44,12 @@ public final class FakeChangeSource implements ChangeSource {
     /** The watches that exist now stay open, but send nothing more. */
     public synchronized void stallWatches() {
         watches.forEach(it -> it.stalled = true);
+    }
+
+    /** The watches send only so many more bytes. */
+    public synchronized void allowBytes(long bytes) {
+        allowedBytes = bytes;
+        notifyAll();
     }
 
     public synchronized int watchesBegun() {
@@ -128,18 +136,19 @@ public final class FakeChangeSource implements ChangeSource {
         }
 
         private boolean hasNews() {
-            return !stalled && next <= revision;
+            return allowedBytes > 0 && (unread.hasRemaining() || (!stalled && next <= revision));
         }
 
         @Override
         public int read(byte[] into, int from, int length) throws IOException {
             synchronized (FakeChangeSource.this) {
                 reader = Thread.currentThread();
+                awaitNews();
                 if (!unread.hasRemaining()) {
-                    awaitNews();
                     unread = frame(next < compacted ? new ProtobufWriter().number(5, compacted) : events());
                 }
-                int count = Math.min(length, unread.remaining());
+                int count = (int) Math.min(allowedBytes, Math.min(length, unread.remaining()));
+                allowedBytes -= count;
                 unread.get(into, from, count);
                 return count;
             }
@@ -168,7 +177,9 @@ public final class FakeChangeSource implements ChangeSource {
                         .number(3, next)
                         .number(4, 1)
                         .bytes(5, ByteString.fromString(Long.toHexString(next * 0x9e3779b97f4a7c15L)));
-                answer.message(11, new ProtobufWriter().message(2, key));
+                for (int keys = 0; keys < keysPerRevision; keys++) {
+                    answer.message(11, new ProtobufWriter().message(2, key));
+                }
             }
             return answer;
         }

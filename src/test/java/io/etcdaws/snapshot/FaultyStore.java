@@ -19,6 +19,7 @@ public final class FaultyStore implements SnapshotStore {
 
     public Supplier<Instant> clock = Instant::now;
     public Step create = name -> {};
+    public int listings;
     Step delete = name -> {};
     private final SnapshotStore files;
 
@@ -48,6 +49,7 @@ public final class FaultyStore implements SnapshotStore {
 
     @Override
     public List<String> list(String prefix) throws IOException {
+        listings++;
         return files.list(prefix);
     }
 

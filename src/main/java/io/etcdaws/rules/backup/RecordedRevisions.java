@@ -66,6 +66,11 @@ public final class RecordedRevisions {
         return last;
     }
 
+    /** The last revision that the files lead to without a hole. */
+    public long reachedFrom(long revision) {
+        return after(revision).map(Run::last).orElse(revision);
+    }
+
     /** The run that has the change which follows a revision. */
     Optional<Run> after(long revision) {
         return runs.stream()

@@ -6,15 +6,15 @@ import java.time.Instant;
 /**
  * Decides whether a watch has stalled, so that it must be begun again.
  *
- * @param revision the last one that it has sent
+ * @param changes how many it has sent. Revisions would not do, because a large one may take long
  * @param at when that was noticed, or when the watch began, on the monotonic clock
  */
-public record WatchProgress(long revision, Instant at) {
+public record WatchProgress(long changes, Instant at) {
     private static final Duration UNTIL_STALLED = Duration.ofSeconds(30);
 
-    /** The progress once the watch has sent all up to this revision. */
+    /** The progress once the watch has sent so many changes. */
     public WatchProgress reaching(long received, Instant now) {
-        return received == revision ? this : new WatchProgress(received, now);
+        return received == changes ? this : new WatchProgress(received, now);
     }
 
     /**

@@ -32,7 +32,8 @@ class RecordingHealthTest {
         Optional<RecorderState.Failure> failure = Optional.of(
                         new RecorderState.Failure("denied", Duration.ofSeconds(failing)))
                 .filter(it -> failing > 0);
-        RecorderState state = new RecorderState(true, Optional.empty(), Duration.ofSeconds(behind), failure);
+        RecorderState state =
+                new RecorderState(true, Optional.empty(), Duration.ofSeconds(behind), failure, Optional.empty());
 
         RecordingHealth health = RecordingHealth.of(INTERVAL, state, Duration.ofSeconds(age), Optional.empty());
 
