@@ -13,7 +13,7 @@ import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.DataChoice;
-import io.etcdaws.rules.backup.KnownData;
+import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Restoring;
 import io.etcdaws.snapshot.DamagedSnapshot;
@@ -23,7 +23,6 @@ import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,10 +54,15 @@ record Planner(
         refuse(choice.objection(source.candidate()));
         refuse(oldMembersOutside(source.candidate(), choice)
                 .map(it -> it.reason().why() + "; " + it.fix()));
-        Preparation.Prepared prepared = prepare(source, choice);
+        Preparation.Prepared prepared = prepare(source, choice, survey);
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
         lines.addAll(prepared.findings());
         lines.addAll(earlyEnd);
+        request.until()
+                .time()
+                .filter(seen.now()::isBefore)
+                .ifPresent(time -> lines.add("--at " + time
+                        + " is in the future, so it leaves out no change. Check the date and the time zone"));
         lines.addAll(survey.damaged());
         lines.addAll(notes(prepared.data()));
         lines.addAll(choice.warnings(prepared.data()));
@@ -81,13 +85,16 @@ record Planner(
         if (unusable.isPresent()) {
             throw new CommandFailed(survey.storeFailure().map(ExitCode::of).orElse(ExitCode.REFUSED), unusable.get());
         }
-        Optional<Instant> oldest = survey.known().candidates().stream()
+        Optional<DataVersion> oldest = survey.known().candidates().stream()
                 .filter(it -> it.kind() == Candidate.Kind.SNAPSHOT)
-                .map(it -> it.version().at())
-                .min(Comparator.naturalOrder());
+                .map(Candidate::version)
+                .min(Comparator.comparing(DataVersion::at));
         if (oldest.isPresent()) {
             throw new CommandFailed(
-                    ExitCode.CONFIGURATION, "no snapshot is that old: the oldest is from " + oldest.get());
+                    ExitCode.CONFIGURATION,
+                    "no snapshot is that old: the oldest is from "
+                            + oldest.get().at() + ", and has revision "
+                            + oldest.get().revision());
         }
         String store = site.snapshots(choice.seen())
                 .map(it ->
@@ -175,7 +182,7 @@ record Planner(
     }
 
     /** If the data cannot be used, the failure offers the next best. */
-    private Preparation.Prepared prepare(Source source, DataChoice choice) throws CommandFailed {
+    private Preparation.Prepared prepare(Source source, DataChoice choice, Survey survey) throws CommandFailed {
         try {
             return new Preparation(site, tool, workspace, policy, request)
                     .prepare(
@@ -185,16 +192,11 @@ record Planner(
         } catch (IOException e) {
             Candidate snapshot =
                     source.changes().map(RecordedChanges.After::snapshot).orElse(source.candidate());
-            KnownData others = e instanceof DamagedSnapshot ? choice.known().without(snapshot) : choice.known();
-            String offer = new DataChoice(choice.wish(), others, choice.seen())
-                    .nextAfter(source.candidate())
-                    .map(next -> ". To restore " + next + " instead, run: " + choice.commandFor(next))
-                    .orElse("");
-            if (request.location().isPresent()
-                    && source.candidate().version().cluster().isPresent()) {
-                offer = ". To restore the snapshot before it, add --at "
-                        + snapshot.version().at().minusSeconds(1);
-            }
+            String offer = request.location().isPresent()
+                            && source.candidate().version().cluster().isPresent()
+                    ? ". To restore the snapshot before it, add --at "
+                            + snapshot.version().at().minusSeconds(1)
+                    : new Alternative(choice, survey).to(source, e);
             boolean wrongInput = source.candidate().kind() == Candidate.Kind.GIVEN
                     && (e instanceof DamagedSnapshot || e instanceof SnapshotFile.Refused);
             ExitCode code = wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(e);

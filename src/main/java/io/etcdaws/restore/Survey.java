@@ -104,6 +104,20 @@ final class Survey {
         }
     }
 
+    /** A snapshot with the changes that continue it up to a moment, as far as they can be read. */
+    Candidate continued(Candidate snapshot, Moment until) {
+        try {
+            return recorded(until)
+                    .orElseThrow()
+                    .addTo(snapshot)
+                    .map(Source::candidate)
+                    .filter(it -> it.version().revision() > snapshot.version().revision())
+                    .orElse(snapshot);
+        } catch (IOException e) {
+            return snapshot; // It is only for a hint.
+        }
+    }
+
     private Optional<RecordedChanges> recorded(Moment until) {
         return site.snapshots(seen)
                 .map(snapshots -> new RecordedChanges(site, workspace, snapshots, List.copyOf(storedSnapshots), until));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
+import io.etcdaws.changes.FetchedChangesTest;
 import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy.Role;
@@ -71,6 +72,7 @@ class RestoreTest {
     Path directory = Path.of("unset");
 
     private boolean replace;
+    private Moment until = Moment.LATEST;
 
     /** No etcd runs on the other node, which may have data. */
     private boolean acceptsLoss = true;
@@ -100,8 +102,8 @@ class RestoreTest {
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
         Target target =
                 new Target(data, Optional.empty(), directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
-        Request request = new Request(
-                source, SnapshotLocations.parse(source), Moment.LATEST, replace, acceptsLoss, true, TIMEOUT);
+        Request request =
+                new Request(source, SnapshotLocations.parse(source), until, replace, acceptsLoss, true, TIMEOUT);
         try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
@@ -344,6 +346,45 @@ class RestoreTest {
         assertTrue(why.endsWith("run: etcd-aws snapshot restore " + before), why);
         restore(before.toString(), false);
         assertEquals("restored", inPlace());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "latest, c1, 2126-01-02T000000Z, --at ",
+        "latest, c2, 2126-01-02T000000Z, --at ",
+        "latest, c1, 2001-01-02T000000Z, --revision 12",
+        "c1/2126-01-02T000000Z, c1, 2126-01-02T000000Z, --at "
+    })
+    void theOfferAfterADamagedSnapshotIncludesTheChangesOfTheOneBefore(
+            String source, String cluster, String time, String option) throws Exception {
+        SnapshotId before = store("etcd", "c1/2001-01-01T000000Z", 8);
+        byte[] changes = FetchedChangesTest.content(9, 12);
+        site.snapshots
+                .orElseThrow()
+                .changesOf(before.cluster())
+                .write(new ChangeFile(9, 12, Samples.T0.plusSeconds(12), 0, false), file -> file.write(changes));
+        SnapshotId damaged = store("etcd", cluster + "/" + time, 20);
+        Files.writeString(directory.resolve("store/etcd/" + damaged + ".db.gz"), "");
+
+        site.tag = cluster + " replaces c1";
+
+        String why = String.valueOf(
+                assertThrows(CommandFailed.class, () -> restore(source, true)).getMessage());
+
+        assertTrue(why.contains(before + " and the changes after it (revision 12"), why);
+        assertTrue(why.contains("run: etcd-aws snapshot restore latest " + option), why);
+    }
+
+    @Test
+    void saysThatAMomentIsInTheFutureOrBeforeAllSnapshots() throws Exception {
+        store("etcd", "c1/2026-01-02T000000Z", 9);
+        until = Moment.at(Instant.parse("2126-01-01T00:00:00Z"));
+        restore("latest", true);
+        assertTrue(site.said.contains("--at 2126-01-01T00:00:00Z is in the future"), site.said);
+
+        until = Moment.atRevision(3);
+        String why = failure(ExitCode.CONFIGURATION, "latest", true);
+        assertTrue(why.endsWith("the oldest is from 2026-01-02T00:00:00Z, and has revision 9"), why);
     }
 
     @ParameterizedTest

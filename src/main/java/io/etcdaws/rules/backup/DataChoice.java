@@ -281,10 +281,37 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         return new DataChoice(next, new KnownData(older, Map.of(), Map.of(), List.of()), seen).latest();
     }
 
+    /** Up to where the changes after an earlier snapshot stand in for a damaged one; empty if no changes are wanted. */
+    public Optional<Moment> replayInsteadOf(Candidate damaged, Candidate earlier) {
+        if (earlier.kind() != Kind.SNAPSHOT) {
+            return Optional.empty();
+        }
+        return wish.takesChanges()
+                ? Optional.of(wish.until())
+                : Optional.of(Moment.atRevision(damaged.version().revision()))
+                        .filter(it -> damaged.version()
+                                .cluster()
+                                .equals(earlier.version().cluster()));
+    }
+
+    /** Changes that were recorded late have a time that would choose the damaged snapshot again. */
+    public String commandAvoiding(Candidate damaged, Candidate data) {
+        boolean late = data.kind() == Kind.CHANGES
+                && !data.version().at().isBefore(damaged.version().at());
+        return late
+                ? command(
+                        "latest" + Moment.atRevision(data.version().revision()).asOption())
+                : commandFor(data);
+    }
+
     public String commandFor(Candidate data) {
-        String source = data.kind() == Kind.CHANGES
-                ? "latest" + Moment.at(data.version().at()).asOption()
-                : Shell.quote(data.name());
+        return command(
+                data.kind() == Kind.CHANGES
+                        ? "latest" + Moment.at(data.version().at()).asOption()
+                        : Shell.quote(data.name()));
+    }
+
+    private String command(String source) {
         return "etcd-aws snapshot restore " + source + (wish.replace() ? " --replace" : "");
     }
 
