@@ -99,8 +99,15 @@ final class RestoreCommand implements Change<RestorePlan> {
             throws CommandFailed, IOException, CredentialsException, Misuse {
         // The group will depend on this process, so it must outlive its terminal.
         Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
-        ClusterId restored = restore(session).apply(plan);
-        return Report.of("", Map.of("plan", plan.lines(), "cluster", restored.toString()));
+        LastWords lastWords = new LastWords(
+                session,
+                "Interrupted. If the restore has begun, the group waits for it. To finish it, run the same command again");
+        try {
+            ClusterId restored = restore(session).apply(plan);
+            return Report.of("", Map.of("plan", plan.lines(), "cluster", restored.toString()));
+        } finally {
+            lastWords.withdraw();
+        }
     }
 
     private static Restore restore(Session session) throws CommandFailed, CredentialsException, Misuse {

@@ -118,6 +118,7 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
                 && !session.confirm("Change " + UndoReport.keys(difference.writeCount()) + "?")) {
             throw new CommandFailed(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
+        LastWords lastWords = new LastWords(session, plan.report().ofSignal());
         try {
             undo.apply(difference);
             return plan.report().ofResult(undo);
@@ -125,6 +126,8 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
             return plan.report().ofInterruption(undo, ExitCode.ETCD_REFUSED, e);
         } catch (IOException e) {
             return plan.report().ofInterruption(undo, ExitCode.of(e), e);
+        } finally {
+            lastWords.withdraw();
         }
     }
 }

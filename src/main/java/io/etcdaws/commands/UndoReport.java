@@ -143,6 +143,12 @@ record UndoReport(Difference difference, long present) {
                                 + why.getMessage() + ". To go on, run: " + again());
     }
 
+    /** The way back that a second run prints would leave out the keys of this one. */
+    String ofSignal() {
+        return "Interrupted. Some keys may be put back already. To go on, run: " + again()
+                + "\nTo undo this undo, also after you have gone on, run: " + difference.wayBack(present);
+    }
+
     /** With the revision, because "10 minutes ago" is another moment by then. */
     private String again() {
         Difference.Request request = difference.request();

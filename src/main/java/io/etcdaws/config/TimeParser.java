@@ -103,7 +103,9 @@ final class TimeParser {
                 && day.isEmpty()
                 && word.isEmpty()
                 && (time.isEmpty() || rest.matches(".*\\d[./]\\d.*"))) {
-            throw new DateTimeException("write the date as year-month-day");
+            boolean isDuration =
+                    rest.matches(".*[A-Za-z]") && Durations.parseAnyLength(rest).isPresent();
+            throw new DateTimeException(isDuration ? "add 'ago' after a duration" : "write the date as year-month-day");
         }
         String zoneName = rest.replaceAll("(?i)[,()]|\\bat\\b", " ").strip();
         Optional<ZoneId> zone = zoneName.isEmpty() ? Optional.empty() : Optional.of(zone(zoneName));

@@ -195,7 +195,7 @@ final class Connection {
                 ? "etcd is stopping, does not use TLS, requires a client certificate, or serves only gRPC there"
                 : "etcd is stopping, requires TLS, or serves only gRPC there";
         return connecting
-                ? new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + failure.getMessage() + ")")
+                ? new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + rootMessage(failure) + ")")
                 : new EtcdException(
                         Kind.BROKEN, label + ": the connection was closed without an answer (" + likely + ")");
     }

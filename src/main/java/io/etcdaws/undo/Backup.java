@@ -34,9 +34,10 @@ public record Backup(Snapshots all, ClusterId cluster) {
                 + all.list().stream()
                         .filter(id -> !id.cluster().equals(cluster))
                         .findFirst()
-                        .map(id -> ". Before it, the group had cluster " + id.cluster()
-                                + ", and undo cannot go back behind a restore. To take the whole"
-                                + " cluster back, choose a snapshot with etcd-aws snapshot list, and restore it")
+                        .map(
+                                id -> ". Before it, the group had cluster " + id.cluster()
+                                        + ", and undo cannot go back behind a restore. To take the whole"
+                                        + " cluster back, give the same --at or --revision to: etcd-aws snapshot restore latest --replace")
                         .orElse("");
     }
 }

@@ -98,7 +98,8 @@ class TypedTimeTest {
             01/02/2026                   | year-month-day
             01.02.2026 12:00             | year-month-day
             01-02-2026 12:00             | '01-02-2026'
-            2h                           | year-month-day
+            2h                           | add 'ago'
+            10 minutes                   | add 'ago'
             ""                           | year-month-day
             2026121712                   | year-month-day
             2026-02-30                   | FEBRUARY 30

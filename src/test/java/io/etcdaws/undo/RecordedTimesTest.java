@@ -147,7 +147,8 @@ class RecordedTimesTest {
         assertUnknown(
                 1,
                 "the oldest snapshot of cluster c2 has revision 2",
-                "cluster c1, and undo cannot go back behind a restore");
+                "cluster c1, and undo cannot go back behind a restore",
+                "etcd-aws snapshot restore latest --replace");
 
         save(3, 12);
         assertUnknown(1, "cluster c1, and undo cannot go back behind a restore");
