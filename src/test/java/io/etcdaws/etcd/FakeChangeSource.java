@@ -27,7 +27,6 @@ public final class FakeChangeSource implements ChangeSource {
     private final List<Answers> watches = new ArrayList<>();
     private long revision = 1;
     private long compacted;
-    private long allowedBytes = Long.MAX_VALUE;
 
     /** Returns the last revision. */
     public synchronized long write(long revisions) {
@@ -46,9 +45,9 @@ public final class FakeChangeSource implements ChangeSource {
         watches.forEach(it -> it.stalled = true);
     }
 
-    /** The watches send only so many more bytes. */
+    /** The watches that exist now send only so many more bytes. */
     public synchronized void allowBytes(long bytes) {
-        allowedBytes = bytes;
+        watches.forEach(it -> it.allowedBytes = bytes);
         notifyAll();
     }
 
@@ -122,6 +121,7 @@ public final class FakeChangeSource implements ChangeSource {
     private final class Answers extends BulkInputStream {
         private ByteBuffer unread = frame(new ProtobufWriter().number(3, 1));
         private long next;
+        private long allowedBytes = Long.MAX_VALUE;
         private boolean stalled;
         private boolean waits;
         private boolean closed;
