@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Restores while something else is broken, too. Where the command gives advice, the test follows it. */
 class BadDayRestoreIT extends RestoringTest {
-    private static final Pattern ADVICE = Pattern.compile("run: etcd-aws (snapshot restore \\S+( --replace)?)");
+    private static final Pattern ADVICE = Pattern.compile("run: etcd-aws (snapshot restore .+) \\(exit code");
 
     private LabNode aloneWithASnapshot() {
         return withASnapshot(groupOf(1), node -> {}).running().get(0);
@@ -95,19 +97,74 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     @Test
-    void goingBackTwiceNeverTakesTheReplacedStateAndRevisionsOnlyRise() throws IOException {
+    void goingBackTwiceNeverTakesTheReplacedState() {
         LabNode node = aloneWithASnapshot();
-        Path copy = Files.copy(node.dataDirectory().resolve("member/snap/db"), directory.resolve("db"));
 
         restore(node, "latest --replace").succeeded();
         assertHas("old", node);
         node.etcdctl("put", "k", "unwanted").succeeded();
         restore(node, "latest --replace").succeeded();
-        assertHas("old", node);
 
+        assertHas("old", node);
+    }
+
+    @Test
+    void revisionsRiseAlsoIfAnEarlierSnapshotIsRestored() {
+        LabNode node = aloneWithASnapshot();
+        Path file = directory.resolve("earlier.db");
+        node.etcdctl("snapshot", "save", file.toString()).succeeded();
+        restore(node, file + " --replace").succeeded();
         long served = revision(node);
-        restore(node, copy + " --replace").succeeded();
+
+        restore(node, file + " --replace").succeeded();
+
         assertTrue(revision(node) > served + 1);
+    }
+
+    @Test
+    void aCopyOfTheDatabaseIsRestored() throws IOException {
+        LabNode node = aloneWithASnapshot();
+        node.etcdctl("defrag").succeeded(); // Commits the database.
+        Path copy = Files.copy(Spoiling.database(node), directory.resolve("db"));
+        node.etcdctl("put", "k", "unwanted").succeeded();
+
+        restore(node, copy + " --replace").succeeded();
+
+        assertHas("new", node);
+    }
+
+    private Path newestPackedFile() throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("store"))) {
+            return files.filter(file -> file.toString().endsWith(".db.gz"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void aPackedFileOfTheStoreIsRestoredByItsPath() throws IOException {
+        LabNode node = aloneWithASnapshot();
+
+        restore(node, newestPackedFile() + " --replace").succeeded();
+
+        assertHas("old", node);
+    }
+
+    @Test
+    void theAdviceForASnapshotThatIsCutInHalfLeadsToItsData() throws IOException {
+        LabNode node = aloneWithASnapshot();
+        Path newest = newestPackedFile();
+        byte[] content = Files.readAllBytes(newest);
+        Files.write(newest, Arrays.copyOf(content, content.length / 2));
+
+        assertEnds(8, "is damaged", restore(node, "latest --replace --dry-run"));
+        Result refused = Awaitility.await("the recorded changes")
+                .until(
+                        () -> restore(node, "latest --replace"),
+                        it -> it.stderr().contains("and the changes after it"));
+        followAdvice(node, refused).succeeded();
+
+        assertHas("old", node);
     }
 
     @Test
