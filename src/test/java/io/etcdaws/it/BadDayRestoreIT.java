@@ -97,11 +97,17 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     @Test
-    void goingBackTwiceNeverTakesTheReplacedState() {
+    void goingBackTwiceNeverTakesTheReplacedState() throws IOException {
         LabNode node = aloneWithASnapshot();
+        // It would save a later snapshot between the two.
+        node.machine().periodic().disable();
+        node.machine().periodic().kill();
+        Path group = newestPackedFile().resolve("../..").normalize();
 
-        restore(node, "latest --replace").succeeded();
+        String restored = restore(node, "latest --replace").succeeded().replaceFirst("(?s).*Cluster (\\w+) serves.*", "$1");
         assertHas("old", node);
+        // As if its first snapshot had failed.
+        Files.move(group.resolve(restored), directory.resolve("gone"));
         node.etcdctl("put", "k", "unwanted").succeeded();
         restore(node, "latest --replace").succeeded();
 
