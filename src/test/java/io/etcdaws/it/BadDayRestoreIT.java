@@ -104,7 +104,8 @@ class BadDayRestoreIT extends RestoringTest {
         node.machine().periodic().kill();
         Path group = newestPackedFile().resolve("../..").normalize();
 
-        String restored = restore(node, "latest --replace").succeeded().replaceFirst("(?s).*Cluster (\\w+) serves.*", "$1");
+        String restored =
+                restore(node, "latest --replace").succeeded().replaceFirst("(?s).*Cluster (\\w+) serves.*", "$1");
         assertHas("old", node);
         // As if its first snapshot had failed.
         Files.move(group.resolve(restored), directory.resolve("gone"));

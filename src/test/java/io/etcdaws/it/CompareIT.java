@@ -133,6 +133,7 @@ class CompareIT extends WholeProgramTest {
         Awaitility.await("a snapshot").until(() -> hasLogged(saver(live), "saved snapshot"));
         LabNode sick = saver(live);
         live.mayLeave(sick.id());
+        live.awaitWitnesses(sick);
         WrongValue.plant(sick);
         Awaitility.await("the proof").until(() -> hasLogged(sick, "\"kind\":\"distrust\""));
         Awaitility.await("the marks").until(() -> hasLogged(sick, "as suspect"));

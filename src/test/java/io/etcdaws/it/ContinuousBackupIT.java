@@ -342,12 +342,16 @@ class ContinuousBackupIT extends WholeProgramTest {
         }
         awaitSaid(periodicMode(node), RECORDING);
 
-        long deleted = etcd.write("before", "yes") + 1;
+        // etcd applies no write while it hashes that many keys.
+        long deleted =
+                Awaitility.await("a write").ignoreExceptions().until(() -> etcd.write("before", "yes"), any -> true)
+                        + 1;
         // etcd applies it, even if that takes longer than it waits to answer.
         etcd.send("kv/deleterange", KeyClient.range("k", "l"));
 
         assertFalse(awaitSaved(files(group, LabGroup.clusterId(node)), deleted).gap());
         assertSays(
-                restore(node, "latest --replace --revision " + deleted).succeeded(), "Replayed 2 recorded revisions");
+                restore(node, "latest --replace --revision " + deleted).succeeded(),
+                "recorded revisions, up to revision " + deleted);
     }
 }

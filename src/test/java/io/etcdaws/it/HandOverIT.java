@@ -1,6 +1,7 @@
 package io.etcdaws.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Tools.Etcd;
 import java.io.IOException;
@@ -93,8 +94,18 @@ class HandOverIT extends WholeProgramTest {
                 .until(() -> live.recorder().healthyNodes().isEmpty());
         old.forEach(node -> node.machine().boot());
 
+        // If two have a quorum again before the third etcd has started, that member leaves.
+        Awaitility.await("each to serve or to have left")
+                .until(() -> old.stream()
+                        .allMatch(node -> live.isReleased(node)
+                                || live.recorder().healthyNodes().contains(node.id())));
+        List<LabNode> left = old.stream().filter(live::isReleased).toList();
+        assertTrue(left.size() <= 1, left::toString);
+        left.forEach(live::terminate);
         live.awaitConverged();
-        old.forEach(node -> assertEquals("Terminating:Wait", live.lifecycle(node)));
+        old.stream()
+                .filter(node -> !left.contains(node))
+                .forEach(node -> assertEquals("Terminating:Wait", live.lifecycle(node)));
         live.verify();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
+import io.etcdaws.peersfile.WitnessFile;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,6 +166,15 @@ final class LiveGroup {
     /** The nodes that are switched on. */
     List<LabNode> running() {
         return List.copyOf(running);
+    }
+
+    /** Until then, a node takes the others for new members, which cannot outvote it. */
+    void awaitWitnesses(LabNode node) {
+        Awaitility.await("a comparison with all members")
+                .until(() -> new WitnessFile(node.peersFile())
+                        .read()
+                        .filter(it -> it.voters().size() == running.size())
+                        .isPresent());
     }
 
     Recorder recorder() {

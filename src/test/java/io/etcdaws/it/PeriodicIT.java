@@ -289,7 +289,9 @@ class PeriodicIT extends SharedGroupTest {
         // The JVM exits with 143 if the signal arrives before etcd-aws has started.
         assertTrue(Set.of(0, 143).contains(stopped.exitValue()), stopped::toString);
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
-        String[] files = node.directory().toFile().list((parent, name) -> name.contains("etcd-peers"));
+        String[] files = node.directory()
+                .toFile()
+                .list((parent, name) -> name.contains("etcd-peers") && !name.contains("witnesses"));
         assertEquals(Set.of("etcd-peers", "etcd-peers.lock"), Set.of(files));
         node.machine().periodic().enable();
         node.machine().supervise();

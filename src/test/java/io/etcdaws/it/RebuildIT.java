@@ -88,7 +88,7 @@ class RebuildIT extends WholeProgramTest {
         LabNode sick = live.follower();
         live.mayLeave(sick.id());
 
-        changeValue(sick);
+        changeValue(live, sick);
 
         assertRebuilt(live, sick, "differs from that of the majority");
     }
@@ -99,7 +99,7 @@ class RebuildIT extends WholeProgramTest {
         LabNode sick = live.leader();
         live.mayLeave(sick.id());
 
-        changeValue(sick);
+        changeValue(live, sick);
 
         assertRebuilt(live, sick, "differs from that of the majority");
     }
@@ -110,7 +110,7 @@ class RebuildIT extends WholeProgramTest {
         LiveGroup live = formed(group, node -> node.with("ETCD_AWS_MEMBERSHIP_REBUILD", "false"));
         LabNode sick = live.follower();
         live.mayLeave(sick.id());
-        changeValue(sick);
+        changeValue(live, sick);
         Awaitility.await("the alarm")
                 .until(() -> sick.etcdctl("alarm", "list").stdout().contains("CORRUPT"));
         awaitSaid(sick, "It is not rebuilt, because membership.rebuild is off");
@@ -173,7 +173,8 @@ class RebuildIT extends WholeProgramTest {
         node.machine().etcd().enable();
     }
 
-    private static void changeValue(LabNode node) {
+    private static void changeValue(LiveGroup live, LabNode node) {
+        live.awaitWitnesses(node);
         Awaitility.await("the wrong value").until(() -> {
             Spoiling.replace(Spoiling.database(node), RIGHT, WRONG);
             Result read = node.etcdctl("get", "precious", "--consistency=s");

@@ -78,7 +78,9 @@ final class S3Server {
         String s3api = "env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1 "
                 + Path.of(Tools.required("LAB_PYTHON")).resolveSibling("aws") + " --endpoint-url " + URL + " s3api ";
         String lock = "'ObjectLockEnabled=Enabled,Rule={DefaultRetention={Mode=COMPLIANCE,Days=1}}'";
-        Processes.run(s3api + "create-bucket --object-lock-enabled-for-bucket --bucket " + BUCKET);
+        // While the server starts, it may make the bucket and report an error. The CLI then asks again, and is refused.
+        Processes.run(s3api + "create-bucket --object-lock-enabled-for-bucket --bucket " + BUCKET + " || " + s3api
+                + "head-bucket --bucket " + BUCKET);
         Processes.run(
                 s3api + "put-object-lock-configuration --bucket " + BUCKET + " --object-lock-configuration " + lock);
     }
