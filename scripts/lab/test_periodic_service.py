@@ -158,7 +158,8 @@ class ChangedNodeTest(unittest.TestCase):
             node.run(*AGAIN, "--set", "ETCD_AWS_SNAPSHOT_LOCATION=file:///mnt/backups")
             wait_until(lambda: node.run("find", "/mnt/backups", "-name", "*.drilled"), "a snapshot is saved, and has passed its drill")
             cluster.etcdctl(node, "put", "greeting", "hello")
-            wait_until(lambda: "greeting" in node.try_run("sh", "-c", "zcat /mnt/backups/@changes/*/*/*.changes"), "the write is recorded")
+            recorded = "zcat /mnt/backups/@changes/*/*/*.changes | grep -ao greeting"
+            wait_until(lambda: "greeting" in node.try_run("sh", "-c", recorded), "the write is recorded")
 
             node.run("sh", "-c", "echo ETCD_HEARTBEAT_INTERVAL=5000 >>/etc/etcd-aws/etcd.env; systemctl --no-block restart etcd")
             wait_until(lambda: "--heartbeat-interval" in node.try_run("curl", "-s", "127.0.0.1:2378/status"), "the status has etcd's error")
