@@ -169,6 +169,7 @@ record DataInvariants(Simulation world) {
             for (SimulatedInstance machine : world.machines()) {
                 DataDisk disk = machine.data;
                 boolean newer = disk != null
+                        && !disk.damaged
                         && disk.committed != null
                         && chosen.cluster().equals(Optional.of(disk.cluster))
                         && disk.committed.index() > chosen.revision();

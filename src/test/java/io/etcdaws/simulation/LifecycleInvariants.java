@@ -103,7 +103,7 @@ record LifecycleInvariants(Simulation world) {
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {
-            return machine.hasData(disk -> disk.committed != null && disk.committed.holds(entry));
+            return machine.hasData(disk -> !disk.damaged && disk.committed != null && disk.committed.holds(entry));
         }
     }
 }
