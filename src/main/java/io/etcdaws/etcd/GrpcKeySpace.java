@@ -37,6 +37,7 @@ public final class GrpcKeySpace implements KeySpace {
     private final Endpoint member;
     private final ClusterId cluster;
     private Optional<String> token = Optional.empty();
+    private boolean readsThroughLog;
 
     public GrpcKeySpace(HttpEtcdClient client, Endpoint member, ClusterId cluster) {
         this.client = client;
@@ -46,7 +47,7 @@ public final class GrpcKeySpace implements KeySpace {
 
     @Override
     public long revision() throws IOException {
-        return call("KV/Range", new ProtobufWriter().bytes(1, ZERO).number(9, 1), this::readHeader);
+        return range(new ProtobufWriter().bytes(1, ZERO).number(9, 1), this::readHeader);
     }
 
     @Override
@@ -60,7 +61,7 @@ public final class GrpcKeySpace implements KeySpace {
                     .number(4, revision);
             Page page;
             try {
-                page = call("KV/Range", request, answer -> readPage(answer, listener));
+                page = range(request, answer -> readPage(answer, listener));
             } catch (EtcdException e) {
                 if (e.detail().contains("required revision has been compacted")) {
                     throw new Compacted(revision);
@@ -75,8 +76,42 @@ public final class GrpcKeySpace implements KeySpace {
         }
     }
 
-    private Page readPage(ProtobufReader answer, Watch.Listener listener) throws IOException {
-        readHeader(answer);
+    /** See {@link Refusals#needsTransaction}. Without a comparison, the transaction never takes the branch that could write. */
+    private <T> T range(ProtobufWriter request, Reading<T> reading) throws IOException {
+        if (!readsThroughLog) {
+            try {
+                return call("KV/Range", request, reading);
+            } catch (EtcdException e) {
+                if (!Refusals.needsTransaction(e)) {
+                    throw e;
+                }
+                readsThroughLog = true;
+            }
+        }
+        ProtobufWriter never = new ProtobufWriter()
+                .message(3, new ProtobufWriter().bytes(1, ByteString.fromString(EtcdClient.LOCK_KEY)));
+        return call(
+                "KV/Txn",
+                new ProtobufWriter()
+                        .message(2, new ProtobufWriter().message(1, request))
+                        .message(3, never),
+                reading);
+    }
+
+    /** The answer of the only operation of a transaction. */
+    private ProtobufReader rangeIn(ProtobufReader transaction) throws IOException {
+        if (skipTo(transaction, 3)) {
+            ProtobufReader operation = transaction.message();
+            if (skipTo(operation, 1)) {
+                return operation.message();
+            }
+        }
+        throw new EtcdException(EtcdException.Kind.GARBLED, member + " has answered a read without its keys");
+    }
+
+    private Page readPage(ProtobufReader whole, Watch.Listener listener) throws IOException {
+        readHeader(whole);
+        ProtobufReader answer = readsThroughLog ? rangeIn(whole) : whole;
         ByteString last = ZERO;
         long bytes = 0;
         boolean more = false;

@@ -65,6 +65,14 @@ final class Refusals {
                 error.kind(), reply.from() + ": " + message + " (HTTP " + reply.status() + ")" + error.hint());
     }
 
+    /**
+     * Whether a read must go through the log. etcd only serves it directly if the token has exactly the present revision of the users and
+     * roles, and a token of {@code etcd-aws certificates} has a later one. A transaction that could write takes that token.
+     */
+    static boolean needsTransaction(Throwable failure) {
+        return EtcdException.of(failure).detail().contains("revision of auth store is old");
+    }
+
     /** Whether a login may help. */
     static boolean asksForLogin(HttpReply reply) {
         return reply.status() == 401

@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
@@ -44,6 +46,14 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
               "compare": [{"key": "%1$s", "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
               "success": [{"request_put": {"key": "%1$s", "value": "%2$s", "lease": "%3$s"}}],
               "failure": [{"request_range": {"key": "%1$s"}}]
+            }
+            """;
+
+    /** Without a comparison, it never takes the branch that could write. See {@link Refusals#needsTransaction}. */
+    private static final String READ_THROUGH_LOG = """
+            {
+              "success": [{"request_range": {"key": "%s", "range_end": "%s"}}],
+              "failure": [{"request_delete_range": {"key": "%s"}}]
             }
             """;
 
@@ -157,14 +167,26 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     }
 
     CompletionStage<List<String>> keys(String prefix) {
-        EtcdJson range = new EtcdJson()
-                .put("key", base64(prefix))
-                .put("range_end", base64(prefix + Character.MAX_VALUE))
-                .put("serializable", true);
+        String first = base64(prefix);
+        String end = base64(prefix + Character.MAX_VALUE);
+        EtcdJson range = new EtcdJson().put("key", first).put("range_end", end).put("serializable", true);
         return call("/kv/range", range)
-                .thenApply(reply -> reply.readJson(answer -> answer.objects("kvs")
-                        .map(found -> new String(Base64.getDecoder().decode(found.text("key")), UTF_8))
-                        .toList()));
+                .thenApply(reply -> reply.readJson(answer -> keysIn(Stream.of(answer))))
+                .exceptionallyCompose(failure -> Refusals.needsTransaction(failure)
+                        ? keysThroughLog(first, end)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletionStage<List<String>> keysThroughLog(String first, String end) {
+        return call("/kv/txn", EtcdJson.parse(READ_THROUGH_LOG.formatted(first, end, base64(EtcdClient.LOCK_KEY))))
+                .thenApply(reply -> reply.readJson(
+                        answer -> keysIn(answer.objects("responses").map(it -> it.object("response_range")))));
+    }
+
+    private static List<String> keysIn(Stream<EtcdJson> ranges) {
+        return ranges.flatMap(range -> range.objects("kvs"))
+                .map(found -> new String(Base64.getDecoder().decode(found.text("key")), UTF_8))
+                .toList();
     }
 
     CompletionStage<Void> put(String key, String value) {

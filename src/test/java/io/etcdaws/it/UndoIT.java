@@ -13,10 +13,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +185,41 @@ class UndoIT extends WholeProgramTest {
                 "read from snapshot",
                 "Put back 101 keys.");
         assertTrue(good.equals(etcdctl(node, "get --prefix /a/ --user root:secret")), "the keys differ");
+    }
+
+    /** As on a node that {@code setup} has given TLS: the token has a later revision than etcd's users. */
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
+    void readsWithATokenThatNeverBecomesOutdated(Etcd version) throws IOException, GeneralSecurityException {
+        Path key = Files.writeString(directory.resolve("key"), "secret");
+        LabNode node = groupOf(1, version, "--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,priv-key=" + key)
+                .serving()
+                .node(0);
+        IntStream.range(0, 100).forEach(number -> put(node, "/a/" + number, "value"));
+        String good = etcdctl(node, "get --prefix /a/");
+        Stream.of("del --prefix /a/", "user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(it -> etcdctl(node, it));
+        node.with(
+                "ETCD_AWS_ETCD_TOKEN_FILE",
+                Files.writeString(directory.resolve("token"), token("secret")).toString());
+
+        String history = run(node, "history --prefix /a/").succeeded();
+        assertSays(run(node, lastCommandIn(history) + " --yes").succeeded(), "Put back 100 keys.");
+
+        assertEquals(good, etcdctl(node, "get --prefix /a/ --user root:secret"));
+        // It refuses the older versions for another reason.
+        String ofDefrag = run(node, "defrag --dry-run").stderr();
+        assertFalse(ofDefrag.contains("auth store"), ofDefrag);
+    }
+
+    private static String token(String key) throws GeneralSecurityException {
+        Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+        String text = Stream.of("{\"alg\":\"HS256\",\"typ\":\"JWT\"}", "{\"username\":\"root\",\"revision\":1000000}")
+                .map(part -> base64.encodeToString(part.getBytes(StandardCharsets.UTF_8)))
+                .collect(Collectors.joining("."));
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
+        return text + "." + base64.encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static long revision(LabNode node, String login) {
