@@ -76,7 +76,7 @@ public final class GrpcKeySpace implements KeySpace {
         }
     }
 
-    /** See {@link Refusals#needsTransaction}. Without a comparison, the transaction never takes the branch that could write. */
+    /** See {@link Refusals#needsTransaction}. The transaction has no condition, so it never takes the branch that deletes. */
     private <T> T range(ProtobufWriter request, Reading<T> reading) throws IOException {
         if (!readsThroughLog) {
             try {

@@ -49,7 +49,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
             }
             """;
 
-    /** Without a comparison, it never takes the branch that could write. See {@link Refusals#needsTransaction}. */
+    /** It has no condition, so it never takes the branch that deletes. See {@link Refusals#needsTransaction}. */
     private static final String READ_THROUGH_LOG = """
             {
               "success": [{"request_range": {"key": "%s", "range_end": "%s"}}],

@@ -128,7 +128,7 @@ public final class Rebuilding {
                 .isPresent();
     }
 
-    /** The decision of any rule, or a wait if it would let etcd start although that is forbidden. */
+    /** Replaces a decision that would start etcd with a hole in its log by a wait. Any other stays. */
     static Decision insteadOfStart(Decision decision, Observation observation, Policy policy) {
         boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
         if (!starts || policy.role() == Policy.Role.PROXY || !forbidsStart(observation.dataDirectory())) {
