@@ -73,7 +73,8 @@ class PageTest(unittest.TestCase):
 
     def test_aStoryIsClickedThrough(self) -> None:
         self.sandbox.click("Replace a node")
-        self.sandbox.wait(lambda: "clients kept writing" in self.sandbox.text())
+        self.sandbox.wait(lambda: re.search("clients kept writing|the story ends", self.sandbox.text()))
+        self.assertIn("clients kept writing", self.sandbox.text())
         self.assertRegex(self.sandbox.text(), r"longest pause \d+\.\d s")
 
     def test_aLostNodeShows(self) -> None:

@@ -15,12 +15,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The commands that are due: first those from the terminal and the web page, then those of a script or a story. */
 final class CommandQueue {
+    /** After this time without a leader, a command of a script that needs one is due anyway, and fails. */
+    private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
+
     private final Queue<SandboxCommand> typed = new ConcurrentLinkedQueue<>();
     private final Queue<SandboxCommand> script = new ArrayDeque<>();
     private final Reporter reporter;
     private final boolean interactive;
     private Optional<ScriptWait> waiting = Optional.empty();
     private Instant since = Instant.EPOCH;
+    private Optional<Instant> electionSince = Optional.empty();
 
     /** With a script file, nobody can type, and the sandbox ends with the script. */
     CommandQueue(Reporter reporter, Optional<List<SandboxCommand>> file) {
@@ -78,7 +82,7 @@ final class CommandQueue {
 
     private Optional<SandboxCommand> continueScript(SandboxState state, Instant now) {
         waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
-        SandboxCommand next = waiting.isPresent() ? null : script.poll();
+        SandboxCommand next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
         if (next == null || next.verb() != Verb.WAIT) {
             return Optional.ofNullable(next);
         }
@@ -86,6 +90,13 @@ final class CommandQueue {
         waiting = Optional.of(ScriptWait.parse(next.argument()));
         since = now;
         return Optional.empty();
+    }
+
+    private boolean awaitsElection(SandboxState state, Instant now) {
+        SandboxCommand next = script.peek();
+        boolean lacksLeader = next != null && next.needsLeader() && state.find("leader").isEmpty();
+        electionSince = lacksLeader ? electionSince.or(() -> Optional.of(now)) : Optional.empty();
+        return electionSince.filter(it -> now.isBefore(it.plus(TIME_TO_ELECT))).isPresent();
     }
 
     /** Ends a story, and makes a script file fail. */
@@ -98,5 +109,6 @@ final class CommandQueue {
     private void endScript() {
         script.clear();
         waiting = Optional.empty();
+        electionSince = Optional.empty();
     }
 }

@@ -134,6 +134,15 @@ record SandboxCommand(Verb verb, String argument) {
         return verb == Verb.STORY ? Story.named(argument).commands() : List.of(this);
     }
 
+    /** Whether it runs on the leader, or names a node by its role. */
+    boolean needsLeader() {
+        return switch (verb.argument) {
+            case NODE -> argument.equals("leader") || argument.equals("follower");
+            case PREFIX, ARGUMENTS -> true;
+            case NONE, N, TEXT, STORY, WAIT -> false;
+        };
+    }
+
     static int number(String text) {
         require(text.matches("\\d"), "'" + text + "' is not a number from 0 to 9");
         return Integer.parseInt(text);

@@ -1,5 +1,8 @@
 package io.etcdaws.sandbox;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import static io.etcdaws.sandbox.Fixtures.converged;
 import static io.etcdaws.sandbox.Fixtures.failure;
 import static io.etcdaws.sandbox.Fixtures.reporter;
@@ -15,6 +18,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CommandQueueTest {
+    private static final SandboxState ELECTING = Fixtures.group(Fixtures.node(1, false), Fixtures.node(2, false));
+
     private CommandQueue queue = new CommandQueue(reporter(), Optional.empty());
 
     @Test
@@ -34,6 +39,23 @@ class CommandQueueTest {
         queue.failed("no node leads");
         assertEquals(Optional.empty(), next(converged(), 3));
         assertEquals(Optional.empty(), next(converged(), 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"terminate leader", "damage follower", "etcdctl get greeting", "undo shop/"})
+    void waitsForAnElectionBeforeACommandThatNeedsALeader(String command) {
+        runScript(command, "kill 1");
+        assertEquals(Optional.empty(), next(ELECTING, 0));
+        assertEquals(Optional.empty(), next(ELECTING, 29));
+        assertEquals(SandboxCommand.parse(command), next(converged(), 29));
+        assertEquals(SandboxCommand.parse("kill 1"), next(ELECTING, 29));
+    }
+
+    @Test
+    void letsThatCommandFailIfNobodyIsElected() {
+        runScript("terminate leader");
+        assertEquals(Optional.empty(), next(ELECTING, 100));
+        assertEquals(SandboxCommand.parse("terminate leader"), next(ELECTING, 130));
     }
 
     @Test
