@@ -79,7 +79,7 @@ final class Overflow extends OutputStream {
 
     /** Writes all bytes to a stream. That can be repeated. */
     void copyTo(OutputStream to) throws IOException {
-        ByteBuffer piece = ByteBuffer.allocate(64 * 1024);
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.min(onDisk, 64 * 1024));
         for (long at = 0; at < onDisk; at += piece.position()) {
             piece.clear().limit((int) Math.min(piece.capacity(), onDisk - at));
             to.write(piece.array(), 0, file.read(piece, at));
