@@ -94,7 +94,8 @@ final class CommandQueue {
 
     private boolean awaitsElection(SandboxState state, Instant now) {
         SandboxCommand next = script.peek();
-        boolean lacksLeader = next != null && next.needsLeader() && state.find("leader").isEmpty();
+        boolean lacksLeader =
+                next != null && next.needsLeader() && state.find("leader").isEmpty();
         electionSince = lacksLeader ? electionSince.or(() -> Optional.of(now)) : Optional.empty();
         return electionSince.filter(it -> now.isBefore(it.plus(TIME_TO_ELECT))).isPresent();
     }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,13 +46,22 @@ class SandboxIT {
     }
 
     @Test
-    void healsADamagedMemberInItsStory() throws IOException {
-        Path script = Files.writeString(directory.resolve("script"), "wait converged 5m\nstory damage\n");
+    void healsADamagedMemberInItsStoryWhileTheClientWrites() throws IOException {
+        String count = "etcdctl endpoint status --write-out=fields\n";
+        Path script = Files.writeString(
+                directory.resolve("script"), "wait converged 5m\n" + count + "story damage\n" + count);
 
         Result result = start("--script", script.toString()).await(LIMIT);
 
         assertEquals(0, result.exitCode(), result::toString);
         assertTrue(result.stdout().contains("set-aside-old-data"), result::toString);
+        List<Long> revisions = Pattern.compile("\"Revision\" : (\\d+)")
+                .matcher(result.stdout())
+                .results()
+                .map(it -> Long.valueOf(it.group(1)))
+                .toList();
+        // etcd-aws itself makes a few revisions, with its lock.
+        assertTrue(revisions.get(revisions.size() - 1) > revisions.get(0) + 50, result::toString);
     }
 
     @Test

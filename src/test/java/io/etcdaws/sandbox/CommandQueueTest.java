@@ -1,8 +1,5 @@
 package io.etcdaws.sandbox;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import static io.etcdaws.sandbox.Fixtures.converged;
 import static io.etcdaws.sandbox.Fixtures.failure;
 import static io.etcdaws.sandbox.Fixtures.reporter;
@@ -16,6 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandQueueTest {
     private static final SandboxState ELECTING = Fixtures.group(Fixtures.node(1, false), Fixtures.node(2, false));
