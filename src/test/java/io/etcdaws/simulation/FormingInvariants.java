@@ -233,13 +233,14 @@ record FormingInvariants(Simulation world) {
                     });
         }
 
-        /** Whether one of the file's peers is not up to date, or a stray: etcd may ask that one for the list. */
+        /** Whether one of the file's peers is not up to date, a stray, or of a replaced cluster: etcd may ask that one for the list. */
         private boolean isAnsweredDifferently(PeersFileText file) {
             Optional<Set<MemberId>> list = world.leader().map(FilesAreAccepted::ids);
             return world.etcd.processes().stream()
                     .filter(process ->
                             file.all().stream().anyMatch(url -> url.host().equals(process.address())))
                     .anyMatch(process -> world.strays.contains(process.disk.cluster)
+                            || world.aws.isGivenUp(process.disk.cluster)
                             || list.filter(ids -> !ids.equals(ids(process))).isPresent());
         }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.membership;
 
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.FoundClusters;
@@ -21,6 +22,7 @@ import io.etcdaws.rules.membership.Decision.ChangeMembership;
 import io.etcdaws.rules.membership.Decision.CompleteLifecycle;
 import io.etcdaws.rules.membership.Decision.TransferLeadership;
 import io.etcdaws.rules.membership.Decision.Wait;
+import io.etcdaws.rules.membership.Decision.WriteTag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +98,7 @@ public final class Leaving {
             }
         }
         if (observation.group().desiredCapacity() == 0) {
-            return shutDown(found);
+            return tagBeforeWarmPool(found).orElseGet(() -> shutDown(found));
         }
         if (found.withQuorum().isPresent()) {
             ClusterView view = found.withQuorum().get();
@@ -122,6 +124,17 @@ public final class Leaving {
                         + ". The data on this node may be needed"
                 : "no cluster with quorum answers, so the data on this node may be needed";
         return hold("a cluster with quorum", why);
+    }
+
+    /** The data outlives the shutdown. Without a tag, other instances of the pool would form a second cluster beside it. */
+    private Optional<Decision> tagBeforeWarmPool(FoundClusters found) {
+        boolean due = notice.kind() == Kind.WARM_POOL
+                && observation.tag().isEmpty()
+                && observation.tagRefusal().isEmpty();
+        String why = "the cluster is being shut down into the warm pool, and no tag of the group names it yet";
+        return found.withQuorum()
+                .filter(view -> due && Self.in(view, observation).isPresent())
+                .map(view -> new WriteTag(ClusterTag.of(view.id()), Rule.TAG_GROUP.because(why, notice.evidence())));
     }
 
     /** Members stay, because removing them one by one would leave a single copy of the data. */

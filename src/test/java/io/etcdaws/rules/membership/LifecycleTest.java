@@ -77,6 +77,14 @@ class LifecycleTest {
     }
 
     @Test
+    void aClusterWithoutATagIsTaggedBeforeItIsShutDownIntoTheWarmPool() {
+        Scene scene = Scene.of("a").periodic().nodes("a leader, Warmed:Pending").data("member 1 of c1");
+        scene.notice(Kind.WARM_POOL).desired(0);
+        assertDecides("tag-group", "write tag c1", "shut down into the warm pool", scene);
+        assertDecides("enter-warm-pool", "wait for others", "members and data stay", scene.tag("c1"));
+    }
+
+    @Test
     void anInstanceWithoutDataCompletesBothHooksBecauseEitherMayHoldIt() {
         Scene scene = Scene.of("c").periodic().nodes("a leader", "b voter", "c not-serving, Warmed:Pending:Wait");
         scene.notice(Kind.WARM_POOL);
