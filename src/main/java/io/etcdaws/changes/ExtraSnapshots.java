@@ -51,6 +51,10 @@ final class ExtraSnapshots {
         return usersSaved;
     }
 
+    OptionalLong usersSeen() {
+        return usersSeen;
+    }
+
     /** What the node that recorded before knew about that. */
     void usersWereSaved(long version) {
         usersSaved = OptionalLong.of(version);

@@ -53,6 +53,7 @@ final class Recorder {
     private final Hashes hashes;
     private final ExtraSnapshots extra;
     private final SavedChanges saved;
+    private final OwnRevisions own;
 
     private Optional<Recording> recording = Optional.empty();
     private Optional<Sealed> sealed = Optional.empty();
@@ -72,6 +73,7 @@ final class Recorder {
         this.hashes = new Hashes(parts.monotonic());
         this.extra = new ExtraSnapshots(snapshots, parts);
         this.saved = new SavedChanges(snapshots, cluster, extra);
+        this.own = new OwnRevisions(snapshots.changesOf(cluster));
     }
 
     ClusterId cluster() {
@@ -97,11 +99,8 @@ final class Recorder {
     /** Saves the changes if that is due. This does not need the member, which may have ended. */
     void saveIfDue(ChangeSource member, RecorderTurn turn) throws IOException {
         Instant now = parts.monotonic().instant();
-        if (recording.isPresent() && turn.differs()) {
-            // No other node stands in as long as this one saves in time.
-            log.warn("leaving the recording to another node, because this member's data differs from the majority's");
-            recordsHere = false;
-            close();
+        if (turn.differs()) {
+            withdraw(turn);
         } else if (recording.isPresent() && !now.isBefore(nextSave)) {
             nextSave = now.plus(parts.interval());
             // If each save fails, no step comes as far as asking the member, and nothing would seem to wait.
@@ -115,6 +114,17 @@ final class Recorder {
                 saved.limitBacklog();
             }
         }
+    }
+
+    /** No other node stands in as long as this one saves in time. */
+    private void withdraw(RecorderTurn turn) throws IOException {
+        if (recording.isPresent()) {
+            log.warn("leaving the recording to another node, because this member's data differs from the majority's");
+            recordsHere = false;
+            close();
+        }
+        Instant now = parts.monotonic().instant();
+        own.markSuspect(turn.agreedAt().map(at -> parts.clock().instant().minus(Duration.between(at, now))));
     }
 
     /** Begins, continues or ends the recording. */
@@ -131,7 +141,7 @@ final class Recorder {
         }
         // Last, so that the changes are recorded even if this fails.
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
-            extra.sawUsers(member.usersVersion());
+            extra.sawUsers(member.usersVersion(extra.usersSeen()));
             nextUserCheck = parts.monotonic().instant().plus(BETWEEN_USER_CHECKS);
         }
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextLossCheck)) {
@@ -158,6 +168,7 @@ final class Recorder {
     private void writeSealed() throws IOException {
         if (sealed.isPresent()) {
             saved.write(sealed.get().file(), sealed.get().batch());
+            own.add(sealed.get().file());
             sealed.get().batch().close();
             sealed = Optional.empty();
             sightings.forgetUpTo(saved.revision());

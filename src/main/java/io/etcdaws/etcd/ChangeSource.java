@@ -17,8 +17,12 @@ public interface ChangeSource {
     /** The seconds that a lease was granted for; empty if it has ended. */
     OptionalLong timeToLive(long lease);
 
-    /** A number that changes with the users and roles, and when authentication is switched on or off. */
-    long usersVersion();
+    /**
+     * A number that changes with the users and roles, and when authentication is switched on or off.
+     *
+     * @param last the answer before, which may save a request
+     */
+    long usersVersion(OptionalLong last);
 
     /** Does not block. See {@link HttpEtcdClient#hash}. */
     CompletionStage<HttpEtcdClient.KeysHash> hash(long revision);

@@ -29,7 +29,6 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
     private static final long PRESENT = 0;
 
     private static final String COMPACTED = "it has compacted its history meanwhile";
-    private static final Duration LONGEST = Duration.ofMinutes(5);
     private static final long SLOWEST_BYTES_PER_SECOND = 20_000_000;
     private static final int ATTEMPTS = 3;
     private static final int WAITS_FOR_REVISION = 10;
@@ -49,7 +48,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
     public KeysHash hashAt(Endpoint of, long revision) {
         KeysHash hash;
         try {
-            hash = awaitHash(of, revision, LONGEST);
+            hash = awaitHash(of, revision, HttpEtcdClient.LONGEST_CALL);
         } catch (EtcdException e) {
             if (!isCompacted(e)) {
                 throw e;
@@ -72,6 +71,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
     }
 
     private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
+        EtcdException.await(client.preload(of, limit));
         for (int waits = 0; ; waits++) {
             try {
                 return EtcdException.await(client.hash(of, revision, limit));

@@ -26,14 +26,18 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
 
     /** The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
     @Override
-    public long usersVersion() {
-        long revision = EtcdException.await(client.metrics(member)).authRevision();
-        return 2 * revision + (EtcdException.await(client.read(member, V3Api::requiresLogin)) ? 1 : 0);
+    public long usersVersion(OptionalLong last) {
+        long withLogin = 2 * EtcdException.await(client.metrics(member)).authRevision() + 1;
+        // etcd logs an error for each request without a login. It counts a revision when authentication is switched
+        // off, but not on.
+        boolean requiresLogin = last.equals(OptionalLong.of(withLogin))
+                || EtcdException.await(client.read(member, V3Api::requiresLogin));
+        return requiresLogin ? withLogin : withLogin - 1;
     }
 
     @Override
     public CompletionStage<HttpEtcdClient.KeysHash> hash(long revision) {
-        return client.hash(member, revision);
+        return client.preload(member, HttpEtcdClient.LONGEST_CALL).thenCompose(loaded -> client.hash(member, revision));
     }
 
     @Override

@@ -30,7 +30,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class HttpEtcdClient implements EtcdClient {
     private static final int MOST_DIALECTS = 200;
     private static final Duration SILENCE_OF_A_SNAPSHOT = Duration.ofMinutes(1);
-    private static final Duration LONGEST_CALL = Duration.ofMinutes(5);
+    static final Duration LONGEST_CALL = Duration.ofMinutes(5);
+
+    private static final long SMALL_DATABASE_BYTES = 16_000_000;
 
     private final EtcdSettings settings;
     private final Map<String, Dialect> dialects = new ConcurrentHashMap<>();
@@ -159,7 +161,19 @@ public final class HttpEtcdClient implements EtcdClient {
         }
     }
 
-    /** Makes a member hash its keys up to a revision. That delays its writes for about a second per gigabyte. */
+    /**
+     * Makes a member read its database into memory, unless that is small. It applies no writes while it computes a {@link #hash}, which
+     * takes fifty times as long if it must read from its disk. This never fails, because a hash works without it.
+     */
+    CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+        return read(of, V3Api::status)
+                .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : call(of, deadline, api -> v3(api, of).readDatabase()))
+                .exceptionally(failure -> null);
+    }
+
+    /** Makes a member hash its keys up to a revision. That delays its writes; see {@link #preload}. */
     public CompletionStage<KeysHash> hash(Endpoint via, long revision) {
         return hash(via, revision, LONGEST_CALL);
     }

@@ -137,6 +137,11 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         return run("/maintenance/transfer-leadership", new EtcdJson().put("targetID", target.toDecimal()));
     }
 
+    /** etcd reads all pages for this hash, and goes on writing meanwhile. The hash itself differs between sound members. */
+    CompletionStage<Void> readDatabase() {
+        return run("/maintenance/hash", new EtcdJson());
+    }
+
     CompletionStage<Void> defragment() {
         return run("/maintenance/defragment", new EtcdJson());
     }

@@ -95,6 +95,11 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
             throw new IOException(objection.get());
         }
         findings.add(ReplayPlan.describe(result, changes));
+        after.from()
+                .snapshots()
+                .changesOf(changes.cluster())
+                .suspectBetween(result.from(), result.revision())
+                .forEach(mark -> findings.add(ReplayPlan.describeSuspect(mark, result)));
         return new Database(source.candidate().at(result.revision()), result.database());
     }
 

@@ -7,6 +7,7 @@ import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.backup.Provenance;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,6 +53,13 @@ record ReplayPlan(DataChoice choice, Restore.Request request) {
                     case OTHER_KEYS -> "The keys at revision " + hashed + " differ from those that the cluster had";
                     case NONE -> "No hash was recorded for them";
                 };
+    }
+
+    static String describeSuspect(ChangeFile mark, Replay.Result result) {
+        long before = Math.max(result.from(), mark.first() - 1);
+        return "Revisions " + (before + 1) + " to " + Math.min(mark.last(), result.revision())
+                + " are suspect, because " + Provenance.WHY_SUSPECT_CHANGES + ". To end before them, use --revision "
+                + before;
     }
 
     /** The line about the changes after the chosen data, whose last file this is. */

@@ -3,6 +3,7 @@ package io.etcdaws.snapshot;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Provenance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
  */
 public final class ChangeFiles {
     private static final String TOP = "@changes/";
+    private static final String SUSPECT = "suspect-";
     private static final int PAGE = 1000;
     private static final int LONGEST_REASON_BYTES = 1024;
 
@@ -123,6 +125,23 @@ public final class ChangeFiles {
                     .strip()
                     .replaceAll("\\p{Cntrl}", " ");
         }
+    }
+
+    /** The mark has the revisions in its name. */
+    public void markSuspect(ChangeFile revisions) throws IOException {
+        try (SnapshotStore.Upload upload = store.create(directory + SUSPECT + revisions)) {
+            upload.write((Provenance.WHY_SUSPECT_CHANGES + "\n").getBytes(StandardCharsets.UTF_8));
+            upload.commit();
+        }
+    }
+
+    /** The marks that cover any revision after the first of these, up to the second. */
+    public List<ChangeFile> suspectBetween(long after, long last) throws IOException {
+        return store.listAfter(directory, SUSPECT + ChangeFile.after(after), PAGE).stream()
+                .filter(name -> name.startsWith(SUSPECT))
+                .flatMap(name -> ChangeFile.parse(name.substring(SUSPECT.length())).stream())
+                .filter(mark -> mark.first() <= last && after < last)
+                .toList();
     }
 
     public void delete(ChangeFile file) throws IOException {

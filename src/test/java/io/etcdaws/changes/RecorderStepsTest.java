@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -123,6 +124,33 @@ class RecorderStepsTest {
 
         assertEquals(List.of(1), ranksAfter(good));
         assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    void aNodeWhoseDataDiffersMarksWhatItSavedSinceItLastAgreedAlsoIfTheStoreFailsAtFirst() throws IOException {
+        Program first = cluster.start("a");
+        Program second = cluster.start("b");
+        long agreed = cluster.busy(20);
+        cluster.idle(6);
+        Optional<Instant> agreedAt = Optional.of(cluster.clock.instant());
+        long last = cluster.busy(20);
+        cluster.idle(6);
+
+        failUploads();
+        first.agreement = new Agreement(Agreement.Verdict.DIFFERS, first.seen.identity(), agreedAt, List.of());
+        second.agreement =
+                new Agreement(Agreement.Verdict.DIFFERS, second.seen.identity(), Optional.empty(), List.of());
+        cluster.idle(6);
+        allowUploads();
+        cluster.busy(20);
+
+        assertEquals(
+                List.of(List.of(agreed + 1, last)),
+                cluster.files.suspectBetween(0, Long.MAX_VALUE).stream()
+                        .map(it -> List.of(it.first(), it.last()))
+                        .toList());
+        assertEquals(List.of(), cluster.files.suspectBetween(0, agreed));
+        assertEquals(List.of(), cluster.files.suspectBetween(last, Long.MAX_VALUE));
     }
 
     @ParameterizedTest

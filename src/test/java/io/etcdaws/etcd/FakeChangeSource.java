@@ -95,7 +95,7 @@ public final class FakeChangeSource implements ChangeSource {
     }
 
     @Override
-    public long usersVersion() {
+    public long usersVersion(OptionalLong last) {
         return usersVersion;
     }
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Members of a real etcd whose data differs, and others whose data only seems to. */
 class CompareIT extends WholeProgramTest {
     private static final String SAME = "ok    same data: 3 of 3 voters were compared";
+    private static final String WHOLE_HASHES = "etcd_mvcc_hash_duration_seconds_count";
 
     private LabNode withStore(LabNode node) {
         directory.resolve("store").toFile().mkdirs();
@@ -77,6 +78,23 @@ class CompareIT extends WholeProgramTest {
         Result doctor = group.node(0).run("doctor");
         assertEquals(10, doctor.exitCode());
         assertSays("FAIL  same data: the data of " + group.node(1).id() + " differs", doctor);
+    }
+
+    /** etcd counts the hashes of its whole database, for which it reads all pages without delaying a write. */
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
+    void aMemberReadsALargeDatabaseBeforeItsClientsWaitForItsHash(Etcd version) throws IOException {
+        LabGroup group = groupOf(2, version, "--bcrypt-cost=4").serving();
+        LabNode node = group.node(0);
+        assertSays("2 of 2 voters were compared", node.run("doctor"));
+        assertEquals(0, EtcdGateway.metric(node, WHOLE_HASHES));
+
+        for (int megabytes = 0; megabytes < 20; megabytes++) {
+            assertTrue(EtcdGateway.put(node, "large/" + megabytes, new byte[1_000_000], Duration.ofSeconds(30)));
+        }
+        requireLogin(node);
+        assertSays("2 of 2 voters were compared", node.run("doctor"));
+        group.nodes().forEach(each -> assertEquals(1, EtcdGateway.metric(each, WHOLE_HASHES)));
     }
 
     private void requireLogin(LabNode node) throws IOException {

@@ -100,6 +100,33 @@ class ContinuousBackupIT extends WholeProgramTest {
 
     @ParameterizedTest
     @EnumSource(Etcd.class)
+    void switchingAuthenticationOffAndOnCausesASnapshotEachTime(Etcd version) throws IOException {
+        LabNode node = backedUp(groupOf(1, version, "--bcrypt-cost=4").serving().node(0));
+        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(it -> etcdctl(node, it));
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        node.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+        Processes.Running program = periodicMode(node.with("ETCD_AWS_SNAPSHOT_INTERVAL", "5m"));
+        awaitSaid(program, RECORDING);
+        etcdctl(node, "user add later:secret --user root:secret");
+        awaitSnapshotsOfUsers(program, 1);
+
+        etcdctl(node, "auth disable --user root:secret");
+        awaitSnapshotsOfUsers(program, 2);
+        etcdctl(node, "auth enable");
+        awaitSnapshotsOfUsers(program, 3);
+    }
+
+    private static void awaitSnapshotsOfUsers(Processes.Running program, int number) {
+        Awaitility.await(number + " snapshots for the users")
+                .until(() -> Files.readAllLines(program.stderr()).stream()
+                                .filter(line -> line.contains("because etcd's users or roles have changed"))
+                                .count()
+                        >= number);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Etcd.class)
     @Tag("s3-server")
     void afterAllInstancesAreLostOneCommandRestoresTheWritesWithTheirLeasesAndUsers(Etcd version) throws IOException {
         S3Server.start();
@@ -226,6 +253,29 @@ class ContinuousBackupIT extends WholeProgramTest {
 
         assertSays(plan, "up to revision 2 of " + good.at(), "hash proves", "will be lost: revisions 3 to 3");
         assertEquals("key\ngood\n", etcdctl(next, "get key"));
+    }
+
+    @Test
+    void thePlanNamesSuspectRevisionsUnlessItEndsBeforeThem() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode lost = backedUp(group.node(0));
+        group.serving();
+        ChangeFiles files = files(group, LabGroup.clusterId(lost));
+        KeyClient etcd = new KeyClient(lost);
+        Processes.Running program = periodicMode(lost);
+        awaitSaid(program, RECORDING);
+        awaitSaved(files, etcd.write("key", "good"));
+        files.markSuspect(awaitSaved(files, etcd.write("key", "suspect")));
+        kill(program);
+        LabNode next = backedUp(loseAll(group));
+
+        assertSays(
+                next.run("snapshot", "restore", "latest", "--dry-run").succeeded(),
+                "Revisions 3 to 3 are suspect, because the data of the member",
+                "use --revision 2");
+        String before = next.run("snapshot", "restore", "latest", "--dry-run", "--revision", "2")
+                .succeeded();
+        assertFalse(before.contains("suspect"), before);
     }
 
     @Test

@@ -66,6 +66,19 @@ final class EtcdGateway {
         return ask(node, "kv/put", body, limit).join().isPresent();
     }
 
+    /** The value of one of etcd's metrics that has no labels. */
+    static double metric(LabNode node, String name) {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(node.labUrl() + "/metrics")).build();
+        return HTTP.sendAsync(request, BodyHandlers.ofLines())
+                .join()
+                .body()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Gets a page of a node's management endpoint. */
     static Optional<HttpResponse<String>> management(LabNode node, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.address() + ":2378" + path))

@@ -58,6 +58,11 @@ public record ChangeFile(long first, long last, Instant at, int rank, boolean ga
         return !gap && first <= revision + 1 && revision < last;
     }
 
+    /** The same, with another first revision. */
+    public ChangeFile from(long revision) {
+        return new ChangeFile(revision, last, at, rank, gap);
+    }
+
     @Override
     public String toString() {
         return padded(last) + "_" + first + "_" + TIME.format(at) + "_" + rank + (gap ? ".gap" : ".changes");

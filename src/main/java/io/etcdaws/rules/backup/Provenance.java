@@ -20,6 +20,9 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
     public static final Provenance UNKNOWN = new Provenance(Optional.empty(), Optional.empty(), false);
 
     /** Follows "because". */
+    public static final String WHY_SUSPECT_CHANGES =
+            "the data of the member that they came from was found to differ from that of the majority";
+
     public static final String WHY_SUSPECT =
             "the data of the member that saved it was found to differ from that of the majority";
 

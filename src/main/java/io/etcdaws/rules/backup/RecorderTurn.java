@@ -3,6 +3,8 @@ package io.etcdaws.rules.backup;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Which node records the changes. The node that saves the snapshots always does. Another one stands in when its member has a change that
@@ -13,8 +15,9 @@ import java.time.Duration;
  * @param rank how many nodes come before this one
  * @param eligible whether this node has a member that can be watched
  * @param differs whether its member's data differs from that of the majority. Then its changes may be wrong, too
+ * @param agreedAt see {@link Agreement#agreedAt}
  */
-public record RecorderTurn(int rank, boolean eligible, boolean differs) {
+public record RecorderTurn(int rank, boolean eligible, boolean differs, Optional<Instant> agreedAt) {
     private static final Duration FOR_AN_UPLOAD = Duration.ofSeconds(2);
     private static final Duration BETWEEN_RANKS = Duration.ofMillis(1500);
 
@@ -24,7 +27,8 @@ public record RecorderTurn(int rank, boolean eligible, boolean differs) {
         return new RecorderTurn(
                 turn.rank(),
                 turn.eligible(),
-                seen.identity().filter(agreement::differs).isPresent());
+                seen.identity().filter(agreement::differs).isPresent(),
+                agreement.agreedAt());
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RecorderTurnTest {
@@ -16,15 +17,15 @@ class RecorderTurnTest {
 
     @Test
     void theFirstNodeAlwaysRecordsAndTheOthersOnlyWhatIsOverdue() {
-        assertTrue(new RecorderTurn(0, true, false).hasCome(Duration.ZERO, INTERVAL));
-        assertFalse(new RecorderTurn(1, true, false).hasCome(Duration.ofSeconds(8), INTERVAL));
-        assertTrue(new RecorderTurn(2, true, false).hasCome(Duration.ofSeconds(10), INTERVAL));
-        assertFalse(new RecorderTurn(0, false, false).hasCome(Duration.ofHours(1), INTERVAL));
+        assertTrue(new RecorderTurn(0, true, false, Optional.empty()).hasCome(Duration.ZERO, INTERVAL));
+        assertFalse(new RecorderTurn(1, true, false, Optional.empty()).hasCome(Duration.ofSeconds(8), INTERVAL));
+        assertTrue(new RecorderTurn(2, true, false, Optional.empty()).hasCome(Duration.ofSeconds(10), INTERVAL));
+        assertFalse(new RecorderTurn(0, false, false, Optional.empty()).hasCome(Duration.ofHours(1), INTERVAL));
     }
 
     @Test
     void ofTwoStandInsOnlyTheLaterYields() {
-        assertTrue(new RecorderTurn(2, true, false).yieldsTo(fileOf(1)));
-        assertFalse(new RecorderTurn(1, true, false).yieldsTo(fileOf(2)));
+        assertTrue(new RecorderTurn(2, true, false, Optional.empty()).yieldsTo(fileOf(1)));
+        assertFalse(new RecorderTurn(1, true, false, Optional.empty()).yieldsTo(fileOf(2)));
     }
 }
