@@ -35,13 +35,22 @@ final class ParallelRun {
         workers.forEach(CompletableFuture::join);
     }
 
+    /** A crash counts as a failure of its seed, so that it can be repeated. */
+    private Optional<Violation> run(Plan plan, VirtualActors actors) {
+        try {
+            return Simulation.run(plan, actors, coverage);
+        } catch (RuntimeException e) {
+            return Optional.of(new Violation("NothingCrashes", e.toString()));
+        }
+    }
+
     private void work(AtomicLong next, long end, LongFunction<Plan> plans) {
         try (VirtualActors actors = new VirtualActors()) {
             for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
                 if (seed % PROGRESS_EVERY == 0) {
                     System.err.println("at seed " + seed);
                 }
-                Optional<Violation> violation = Simulation.run(plans.apply(seed), actors, coverage);
+                Optional<Violation> violation = run(plans.apply(seed), actors);
                 if (violation.isPresent()) {
                     System.err.println("seed " + seed + " fails: " + violation.get().invariant);
                     failed.put(seed, violation.get());
