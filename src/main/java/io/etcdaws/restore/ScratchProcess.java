@@ -20,14 +20,28 @@ final class ScratchProcess implements AutoCloseable {
 
     private static final int KILLED = 128 + 9;
 
-    private final Process process;
-    private final Endpoint endpoint;
-    private final Path log;
+    /** Another process may take a free port before etcd listens on it. */
+    private static final int ATTEMPTS = 3;
 
-    private ScratchProcess(Process process, Endpoint endpoint, Path log) {
-        this.process = process;
-        this.endpoint = endpoint;
-        this.log = log;
+    private record Started(Process process, Endpoint endpoint) {}
+
+    private interface Start {
+        Started withFreePorts() throws IOException;
+    }
+
+    private final Start start;
+    private final Path log;
+    private Started started;
+    private int attempts = 1;
+
+    private ScratchProcess(Path data, Start start) throws IOException {
+        this.start = start;
+        this.log = logOf(data);
+        this.started = start.withFreePorts();
+    }
+
+    private static Path logOf(Path data) {
+        return data.resolveSibling("log");
     }
 
     static Path installedEtcd() throws Drill.Skipped {
@@ -37,25 +51,29 @@ final class ScratchProcess implements AutoCloseable {
 
     /** An etcd that serves clients once it has a leader. */
     static ScratchProcess start(Path program, Path data) throws IOException {
-        String clients = freeUrl();
-        return start(program, data, clients, List.of("--listen-client-urls=" + clients));
+        return new ScratchProcess(data, () -> {
+            String clients = freeUrl();
+            return start(program, data, clients, List.of("--listen-client-urls=" + clients));
+        });
     }
 
     /** An etcd that only applies its log. Without a leader it never serves clients, so its endpoint has only its metrics. */
     static ScratchProcess startToReplay(Path program, Path data) throws IOException {
-        String metrics = freeUrl();
-        return start(
-                program,
-                data,
-                metrics,
-                List.of(
-                        "--listen-client-urls=" + freeUrl(),
-                        "--listen-metrics-urls=" + metrics,
-                        "--quota-backend-bytes=-1",
-                        "--snapshot-count=" + Integer.MAX_VALUE));
+        return new ScratchProcess(data, () -> {
+            String metrics = freeUrl();
+            return start(
+                    program,
+                    data,
+                    metrics,
+                    List.of(
+                            "--listen-client-urls=" + freeUrl(),
+                            "--listen-metrics-urls=" + metrics,
+                            "--quota-backend-bytes=-1",
+                            "--snapshot-count=" + Integer.MAX_VALUE));
+        });
     }
 
-    private static ScratchProcess start(Path program, Path data, String url, List<String> options) throws IOException {
+    private static Started start(Path program, Path data, String url, List<String> options) throws IOException {
         Endpoint etcd = new Endpoint(Address.parse("127.0.0.1"), url, freeUrl());
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
@@ -70,13 +88,13 @@ final class ScratchProcess implements AutoCloseable {
                 "--election-timeout=200",
                 "--logger=zap"));
         command.addAll(options);
-        Path log = data.resolveSibling("log");
-        ProcessBuilder builder = EtcdTool.process(command).redirectOutput(log.toFile());
+        ProcessBuilder builder =
+                EtcdTool.process(command).redirectOutput(logOf(data).toFile());
         // The data does not outlive a crash anyway. A variable, because a version without the option ignores it.
         builder.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
         Process process = builder.start();
         preferAsVictim(process);
-        return new ScratchProcess(process, etcd, log);
+        return new Started(process, etcd);
     }
 
     /** If memory runs out, Linux kills this process and not the etcd of this node. */
@@ -94,8 +112,9 @@ final class ScratchProcess implements AutoCloseable {
         }
     }
 
+    /** It may change during {@link #await}. */
     Endpoint endpoint() {
-        return endpoint;
+        return started.endpoint();
     }
 
     /**
@@ -104,13 +123,10 @@ final class ScratchProcess implements AutoCloseable {
      * @param failure what it means if etcd ends or the time is up. etcd's own reason is added
      */
     void await(BooleanSupplier condition, Duration limit, String failure) throws IOException {
-        long start = System.nanoTime();
+        long began = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (!process.isAlive() || System.nanoTime() - start > limit.toNanos()) {
-                String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
-                boolean killed = !process.isAlive() && process.exitValue() == KILLED;
-                throw new IOException(failure + ": "
-                        + (killed ? "it was killed, probably for lack of memory" : ToolOutput.reason(output)));
+            if (!started.process().isAlive() || System.nanoTime() - began > limit.toNanos()) {
+                failOrStartAgain(failure);
             }
             try {
                 Thread.sleep(POLL.toMillis());
@@ -121,8 +137,21 @@ final class ScratchProcess implements AutoCloseable {
         }
     }
 
+    private void failOrStartAgain(String failure) throws IOException {
+        Process process = started.process();
+        boolean ended = !process.isAlive();
+        String reason = ended && process.exitValue() == KILLED
+                ? "it was killed, probably for lack of memory"
+                : ToolOutput.reason(new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
+        if (!ended || !reason.contains("address already in use") || attempts == ATTEMPTS) {
+            throw new IOException(failure + ": " + reason);
+        }
+        attempts++;
+        started = start.withFreePorts();
+    }
+
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        started.process().destroyForcibly().onExit().join();
     }
 }
