@@ -38,11 +38,7 @@ final class OwnRevisions {
             ChangeFile marked =
                     suspect.get().from(Math.min(agreed + 1, suspect.get().last()));
             files.markSuspect(marked);
-            log.warn(
-                    "marked the recorded revisions {} to {} as suspect, because {}",
-                    marked.first(),
-                    marked.last(),
-                    Provenance.WHY_SUSPECT_CHANGES);
+            log.warn("{}", Provenance.describeSuspect(marked));
         }
         span = Optional.empty();
     }

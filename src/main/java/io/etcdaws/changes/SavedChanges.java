@@ -99,6 +99,10 @@ final class SavedChanges {
                 && files.lastAfter(snapshotRevision, ChangeFile::gap).isPresent()) {
             extra.want("the recorded changes have a gap");
         }
+        if (!extra.isPending()
+                && !files.suspectBetween(snapshotRevision, Long.MAX_VALUE).isEmpty()) {
+            extra.want("some recorded changes are suspect");
+        }
         if (!extra.isPending() && newest.filter(file -> !file.gap()).isPresent()) {
             readUsersSaved(newest.get());
         }

@@ -184,7 +184,7 @@ record Planner(
     /** If the data cannot be used, the failure offers the next best. */
     private Preparation.Prepared prepare(Source source, DataChoice choice, Survey survey) throws CommandFailed {
         try {
-            return new Preparation(site, tool, workspace, policy, request)
+            return new Preparation(site, tool, workspace, policy, new ReplayPlan(choice, request))
                     .prepare(
                             source,
                             choice.known().highestRevision(),

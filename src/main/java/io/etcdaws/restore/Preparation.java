@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
-record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, Restore.Request request) {
+record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
     /**
      * A data directory that is not in place.
      *
@@ -79,6 +79,7 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
     private Database replay(Source source, RecordedChanges.After after, List<String> findings)
             throws IOException, CommandFailed {
         FetchedChanges changes = after.fetched();
+        List<String> suspect = plan.checkSuspect(after);
         workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
         Path snapshot = fetch(source.as(after.snapshot())).path();
         Path directory = workspace.file("replay");
@@ -86,20 +87,16 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         site.progress("Replaying the recorded changes")
                 .during(() -> replayed.set(Optional.of(site.replay(tool).onto(snapshot, changes, directory))));
         Replay.Result result = replayed.get().orElseThrow();
-        if (result.revision() > changes.revision() && !request.until().isLatest()) {
+        if (result.revision() > changes.revision() && !plan.request().until().isLatest()) {
             throw new TooLate(
                     after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
         }
-        Optional<String> objection = result.proof().objection(request.acceptsLoss());
+        Optional<String> objection = result.proof().objection(plan.request().acceptsLoss());
         if (objection.isPresent()) {
             throw new IOException(objection.get());
         }
         findings.add(ReplayPlan.describe(result, changes));
-        after.from()
-                .snapshots()
-                .changesOf(changes.cluster())
-                .suspectBetween(result.from(), result.revision())
-                .forEach(mark -> findings.add(ReplayPlan.describeSuspect(mark, result)));
+        findings.addAll(suspect);
         return new Database(source.candidate().at(result.revision()), result.database());
     }
 

@@ -8,6 +8,8 @@ import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.Provenance;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,7 +32,7 @@ record ReplayPlan(DataChoice choice, Restore.Request request) {
         }
         FetchedChanges.Stop stop = changes.stop().get();
         String early = "changes end at revision " + changes.revision() + ", because " + stop.why();
-        if (stop.recorded() && !choice.wish().mayEndEarly(request.confirmed())) {
+        if (stop.recorded() && !choice.wish().mayReplayInDoubt(request.confirmed())) {
             throw new CommandFailed(
                     ExitCode.REFUSED,
                     "the recorded " + early + ". Nothing was changed. Correct that, or add " + DataChoice.ACCEPT_LOSS
@@ -55,11 +57,25 @@ record ReplayPlan(DataChoice choice, Restore.Request request) {
                 };
     }
 
-    static String describeSuspect(ChangeFile mark, Replay.Result result) {
-        long before = Math.max(result.from(), mark.first() - 1);
-        return "Revisions " + (before + 1) + " to " + Math.min(mark.last(), result.revision())
-                + " are suspect, because " + Provenance.WHY_SUSPECT_CHANGES + ". To end before them, use --revision "
-                + before;
+    /** Returns the lines for the plan about revisions that came from a member with wrong data. */
+    List<String> checkSuspect(RecordedChanges.After after) throws IOException, CommandFailed {
+        FetchedChanges changes = after.fetched();
+        List<String> lines = new ArrayList<>();
+        for (ChangeFile mark : after.from()
+                .snapshots()
+                .changesOf(changes.cluster())
+                .suspectBetween(changes.after(), changes.revision())) {
+            String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "
+                    + Math.max(changes.after(), mark.first() - 1);
+            if (!choice.wish().mayReplayInDoubt(request.confirmed())) {
+                throw new CommandFailed(
+                        ExitCode.REFUSED,
+                        said + ". To replay them nevertheless, add " + DataChoice.ACCEPT_LOSS
+                                + ". Nothing was changed");
+            }
+            lines.add("Note that " + said);
+        }
+        return lines;
     }
 
     /** The line about the changes after the chosen data, whose last file this is. */

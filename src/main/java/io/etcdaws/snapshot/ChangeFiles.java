@@ -130,7 +130,7 @@ public final class ChangeFiles {
     /** The mark has the revisions in its name. */
     public void markSuspect(ChangeFile revisions) throws IOException {
         try (SnapshotStore.Upload upload = store.create(directory + SUSPECT + revisions)) {
-            upload.write((Provenance.WHY_SUSPECT_CHANGES + "\n").getBytes(StandardCharsets.UTF_8));
+            upload.write((Provenance.describeSuspect(revisions) + "\n").getBytes(StandardCharsets.UTF_8));
             upload.commit();
         }
     }

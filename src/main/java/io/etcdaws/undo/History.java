@@ -4,6 +4,7 @@ import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.etcd.KeySpace;
 import io.etcdaws.etcd.Watch;
 import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.undo.Escapes;
 import io.etcdaws.rules.undo.HistoryEntry;
 import io.etcdaws.rules.undo.Key;
@@ -73,6 +74,9 @@ public final class History {
                 around.before().isPresent()
                         ? "changes since " + since + "; --since goes further back"
                         : "the recorded changes begin after revision " + start.get());
+        changes.files()
+                .suspectBetween(start.get(), Long.MAX_VALUE)
+                .forEach(mark -> note(Provenance.describeSuspect(mark)));
         for (long after = start.get(); ; ) {
             RecordedChanges.End end = changes.read(after, Long.MAX_VALUE, (change, at) -> {
                 if (!at.isBefore(since)) {

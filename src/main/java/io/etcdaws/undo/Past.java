@@ -6,6 +6,8 @@ import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.etcd.Watch;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.rules.backup.Provenance;
 import io.etcdaws.rules.undo.Selection;
 import io.etcdaws.rules.undo.SnapshotChoice;
 import io.etcdaws.snapshot.DamagedSnapshot;
@@ -98,6 +100,10 @@ record Past(PastKeys keys, String source) {
         }
 
         private void addChanges(Backup from, long after, long revision, PastKeys keys) throws IOException {
+            List<ChangeFile> suspect = from.changes().suspectBetween(after, revision);
+            if (!suspect.isEmpty()) {
+                throw new Unusable(Provenance.describeSuspect(suspect.get(0)));
+            }
             RecordedChanges.End end = new RecordedChanges(from.changes(), scratch)
                     .read(after, revision, (change, at) -> keys.add(change));
             if (end.revision() < revision) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -124,6 +125,9 @@ class RecorderStepsTest {
 
         assertEquals(List.of(1), ranksAfter(good));
         assertEquals(last, cluster.restorableFrom(1));
+        long newest = Collections.max(cluster.snapshotRevisions());
+        assertEquals(1, cluster.files.suspectBetween(1, last).size());
+        assertEquals(List.of(), cluster.files.suspectBetween(newest, last), "the next one saves a snapshot");
     }
 
     @Test

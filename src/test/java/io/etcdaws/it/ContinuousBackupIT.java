@@ -256,7 +256,7 @@ class ContinuousBackupIT extends WholeProgramTest {
     }
 
     @Test
-    void thePlanNamesSuspectRevisionsUnlessItEndsBeforeThem() throws IOException {
+    void takesNoSuspectRevisionUnlessItIsToldTo() throws IOException {
         LabGroup group = groupOf(1);
         LabNode lost = backedUp(group.node(0));
         group.serving();
@@ -269,11 +269,14 @@ class ContinuousBackupIT extends WholeProgramTest {
         kill(program);
         LabNode next = backedUp(loseAll(group));
 
+        String suspect = "the recorded revisions 3 to 3 are suspect, because the data of the member";
+        assertEnds(7, suspect, next.run("snapshot", "restore", "latest", "--yes"));
         assertSays(
-                next.run("snapshot", "restore", "latest", "--dry-run").succeeded(),
-                "Revisions 3 to 3 are suspect, because the data of the member",
+                next.run("snapshot", "restore", "latest", "--dry-run", "--yes", "--accept-data-loss")
+                        .succeeded(),
+                suspect,
                 "use --revision 2");
-        String before = next.run("snapshot", "restore", "latest", "--dry-run", "--revision", "2")
+        String before = next.run("snapshot", "restore", "latest", "--dry-run", "--yes", "--revision", "2")
                 .succeeded();
         assertFalse(before.contains("suspect"), before);
     }

@@ -9,6 +9,10 @@ import io.etcdaws.config.ShellWords;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.rules.backup.ChangeFile;
+import io.etcdaws.snapshot.DirectoryStore;
+import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,9 +69,9 @@ class UndoIT extends WholeProgramTest {
 
     @Test
     @Capability
-    void findsAMistakeAndUndoesItFromTheBackup() {
-        LabNode node = groupOf(1)
-                .serving()
+    void findsAMistakeAndUndoesItFromTheBackup() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = group.serving()
                 .node(0)
                 .with(
                         "ETCD_AWS_SNAPSHOT_LOCATION",
@@ -113,6 +117,11 @@ class UndoIT extends WholeProgramTest {
 
         run(node, lastCommandIn(undone) + " --yes").succeeded();
         assertEquals("", etcdctl(node, "get --prefix /app/"));
+
+        Snapshots.of(new DirectoryStore(directory.resolve("store")), group.name())
+                .changesOf(ClusterId.parseHex(LabGroup.clusterId(node)))
+                .markSuspect(new ChangeFile(5, 6, mistake, 0, false));
+        assertEnds(7, "revisions 5 to 6 are suspect", run(node, "undo --prefix /app/ --revision 7 --yes"));
     }
 
     @Test

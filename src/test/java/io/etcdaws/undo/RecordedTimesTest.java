@@ -168,6 +168,14 @@ class RecordedTimesTest {
     }
 
     @Test
+    void theHistoryNamesSuspectRevisions() throws IOException {
+        save(3, 12);
+        backup.changes().markSuspect(new ChangeFile(11, 12, timeOf(12), 0, false));
+
+        assertTrue(history(10).matches(".*revisions 11 to 12 are suspect.* 10 11 12"), history(10));
+    }
+
+    @Test
     void theHistoryDoesNotHideADeletionAtWhichEtcdHasCompacted() throws IOException {
         save(3, 12);
         etcd.delete("/a/2");

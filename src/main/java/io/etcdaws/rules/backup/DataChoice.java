@@ -39,9 +39,9 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
         }
 
         /**
-         * Whether a replay may end before a file that is damaged or missing. The operator is asked, unless {@code --yes} answers for them.
+         * Whether a replay may end before a damaged or missing file, or include suspect revisions. The operator is asked, unless {@code --yes} answers for them.
          */
-        public boolean mayEndEarly(boolean confirmedInAdvance) {
+        public boolean mayReplayInDoubt(boolean confirmedInAdvance) {
             return acceptsLoss || !confirmedInAdvance;
         }
 

@@ -20,9 +20,6 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
     public static final Provenance UNKNOWN = new Provenance(Optional.empty(), Optional.empty(), false);
 
     /** Follows "because". */
-    public static final String WHY_SUSPECT_CHANGES =
-            "the data of the member that they came from was found to differ from that of the majority";
-
     public static final String WHY_SUSPECT =
             "the data of the member that saved it was found to differ from that of the majority";
 
@@ -41,6 +38,12 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
 
     public Provenance savedBy(MemberId saver) {
         return new Provenance(Optional.of(saver), agreedAt, suspect);
+    }
+
+    /** What a mark says about recorded changes. */
+    public static String describeSuspect(ChangeFile revisions) {
+        return "the recorded revisions " + revisions.first() + " to " + revisions.last()
+                + " are suspect, because the data of the member that they came from was found to differ from that of the majority";
     }
 
     public Provenance asSuspect() {
