@@ -473,7 +473,8 @@ final class EtcdModel {
         SimulatedEtcd next = heir.get();
         int term = leader.disk.term + 1;
         for (SimulatedEtcd process : processes()) {
-            if (reach(next, process)) {
+            // A copy of the heir has its id, but gets none of its messages.
+            if (reach(next, process) && (process == next || !process.self().equals(target))) {
                 process.follow(target, term);
             }
         }
