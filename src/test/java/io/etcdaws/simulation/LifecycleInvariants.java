@@ -67,11 +67,13 @@ record LifecycleInvariants(Simulation world) {
     final class ShutdownSavesAllWrites extends Invariant {
         private final Set<SimulatedInstance> released = new HashSet<>();
         private @Nullable Entry acknowledged;
+        private long acknowledgedAt;
 
         @Override
         void acknowledged(Entry entry) {
             if (world.aws.desired > 0) {
                 acknowledged = entry;
+                acknowledgedAt = world.time.now();
             }
         }
 
@@ -91,6 +93,8 @@ record LifecycleInvariants(Simulation world) {
                     || machine.holdsCopy()
                     || world.recovery.diskLostUnseen()
                     || world.recovery.diskRolledBack()
+                    // After a reboot, only the tag says that the cluster has ever served.
+                    || (world.aws.tag.isEmpty() && machine.bootedAt > acknowledgedAt)
                     || world.aws.isTagged(tag -> !tag.names(written.state().cluster())
                             || tag.restore().isPresent())
                     || !world.calls.awsIsAccurate()

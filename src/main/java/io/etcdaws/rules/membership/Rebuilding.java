@@ -81,7 +81,9 @@ public final class Rebuilding {
         ClusterId own = flaw.of().cluster();
         boolean hidden = observation.peers().values().stream()
                         .allMatch(peer -> peer.reportedCluster().isEmpty())
-                && observation.peers(PeerState.Forming.class).findAny().isEmpty();
+                && observation
+                        .peers(PeerState.Forming.class)
+                        .noneMatch(it -> Forming.canForm(it.members(), observation));
         boolean givenUp = policy.givesUp(own.toString()) || policy.overrulesTag();
         if (!hidden
                 || givenUp

@@ -102,6 +102,15 @@ class RebuildingTest {
         assertDecides("tag-group", "write tag c1", "could form a second cluster", scene);
     }
 
+    @Test
+    void damagedDataAlsoTagsTheGroupBesideAClusterThatCanNeverForm() {
+        Scene scene =
+                Scene.of("c").nodes("a forming list begun", "c not-serving").data(OWN + "damaged");
+
+        assertDecides(
+                "tag-group", "write tag c1", "second cluster", scene.list("begun", "a never-started, b never-started"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             not-serving           | tag               | c2
