@@ -6,6 +6,7 @@ import io.etcdaws.snapshot.ChangeFiles;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,19 +25,14 @@ final class OwnRevisions {
         span = Optional.of(saved.from(span.orElse(saved).first()));
     }
 
-    /** Without a time, the member has never been seen to agree. */
     void markSuspect(Optional<Instant> agreedAt) throws IOException {
-        Optional<ChangeFile> suspect =
-                span.filter(it -> agreedAt.filter(it.at()::isBefore).isEmpty());
-        if (suspect.isPresent()) {
-            long first = suspect.get().first();
-            long agreed = files.lastAfter(
-                            first - 1,
-                            file -> agreedAt.filter(file.at()::isBefore).isPresent())
-                    .map(ChangeFile::last)
-                    .orElse(first - 1);
-            ChangeFile marked =
-                    suspect.get().from(Math.min(agreed + 1, suspect.get().last()));
+        Predicate<ChangeFile> trusted = file -> Provenance.isTrusted(file, agreedAt);
+        if (span.isPresent() && !trusted.test(span.get())) {
+            ChangeFile own = span.get();
+            long first = files.lastAfter(own.first() - 1, trusted)
+                    .map(it -> it.last() + 1)
+                    .orElse(own.first());
+            ChangeFile marked = own.from(Math.min(first, own.last()));
             files.markSuspect(marked);
             log.warn("{}", Provenance.describeSuspect(marked));
         }

@@ -28,8 +28,7 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
     @Override
     public long usersVersion(OptionalLong last) {
         long withLogin = 2 * EtcdException.await(client.metrics(member)).authRevision() + 1;
-        // etcd logs an error for each request without a login. It counts a revision when authentication is switched
-        // off, but not on.
+        // etcd logs an error for each request without a login. Switching authentication off raises the revision.
         boolean requiresLogin = last.equals(OptionalLong.of(withLogin))
                 || EtcdException.await(client.read(member, V3Api::requiresLogin));
         return requiresLogin ? withLogin : withLogin - 1;

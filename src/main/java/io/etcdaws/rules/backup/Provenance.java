@@ -40,6 +40,11 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
         return new Provenance(Optional.of(saver), agreedAt, suspect);
     }
 
+    /** Whether changes stay trusted although the member that they came from differs now. Without a time, it was never seen to agree. */
+    public static boolean isTrusted(ChangeFile saved, Optional<Instant> agreedAt) {
+        return agreedAt.filter(saved.at()::isBefore).isPresent();
+    }
+
     /** What a mark says about recorded changes. */
     public static String describeSuspect(ChangeFile revisions) {
         return "the recorded revisions " + revisions.first() + " to " + revisions.last()
