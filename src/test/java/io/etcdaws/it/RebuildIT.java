@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.NodeServices;
 import java.io.IOException;
@@ -21,9 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** A member with bad data is rebuilt while a client writes, but only with proof and a safe rest. */
 class RebuildIT extends WholeProgramTest {
-    private static final String RIGHT = "the-right-value";
-    private static final String WRONG = "the-wrong-value";
-
     @Test
     @Capability
     void aMemberWithADamagedDatabaseIsRebuilt() {
@@ -60,7 +56,7 @@ class RebuildIT extends WholeProgramTest {
         live.withoutInvariants();
         intact.etcdctl("put", "large", "x".repeat(50_000)).succeeded();
         behind.machine().powerOff();
-        intact.etcdctl("put", "late", RIGHT).succeeded();
+        intact.etcdctl("put", "late", WrongValue.RIGHT).succeeded();
         sick.etcdctl("defrag").succeeded(); // Commits the database.
         intact.machine().powerOff();
         sick.machine().powerOff();
@@ -78,7 +74,7 @@ class RebuildIT extends WholeProgramTest {
         intact.machine().boot();
 
         Awaitility.await("the late write on the rebuilt member")
-                .until(() -> sick.etcdctl("get", "late").stdout().contains(RIGHT));
+                .until(() -> sick.etcdctl("get", "late").stdout().contains(WrongValue.RIGHT));
         assertEquals(List.of(1L, 0L), List.of(sick.dataSetAside(), intact.dataSetAside()));
     }
 
@@ -162,7 +158,7 @@ class RebuildIT extends WholeProgramTest {
                                 "ETCD_AWS_ETCD_LOG_FILE",
                                 node.directory().resolve(NodeServices.ETCD_LOG).toString())))
                 .formed();
-        live.leader().etcdctl("put", "precious", RIGHT).succeeded();
+        live.leader().etcdctl("put", WrongValue.KEY, WrongValue.RIGHT).succeeded();
         return live;
     }
 
@@ -175,11 +171,7 @@ class RebuildIT extends WholeProgramTest {
 
     private static void changeValue(LiveGroup live, LabNode node) {
         live.awaitWitnesses(node);
-        Awaitility.await("the wrong value").until(() -> {
-            Spoiling.replace(Spoiling.database(node), RIGHT, WRONG);
-            Result read = node.etcdctl("get", "precious", "--consistency=s");
-            return read.stdout().contains(WRONG) || read.stderr().contains("corrupt cluster");
-        });
+        WrongValue.plant(node);
     }
 
     private static void awaitSaid(LabNode node, String text) {
@@ -222,7 +214,8 @@ class RebuildIT extends WholeProgramTest {
         for (LabNode node : live.running()) {
             assertEquals(node == sick ? 1 : 0, node.dataSetAside());
             assertEquals(
-                    "precious\n" + RIGHT + "\n", node.etcdctl("get", "precious").succeeded());
+                    WrongValue.KEY + "\n" + WrongValue.RIGHT + "\n",
+                    node.etcdctl("get", WrongValue.KEY).succeeded());
         }
         List<JsonObject> audits = rebuilds(live);
         assertTrue(!audits.isEmpty() && audits.get(0).get("why").getAsString().contains(why), audits::toString);

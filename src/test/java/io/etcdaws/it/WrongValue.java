@@ -1,10 +1,6 @@
 package io.etcdaws.it;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 
@@ -26,24 +22,14 @@ final class WrongValue {
         Awaitility.await("the wrong value on " + node.id())
                 .during(Duration.ofMillis(500))
                 .until(() -> {
-                    overwrite(node.dataDirectory().resolve("member/snap/db"));
-                    return read(node).equals(WRONG);
+                    Spoiling.replace(Spoiling.database(node), RIGHT, WRONG);
+                    Processes.Result read = get(node);
+                    // With its own check, etcd may find the value first.
+                    return read.stdout().strip().equals(WRONG) || read.stderr().contains("corrupt cluster");
                 });
     }
 
-    static String read(LabNode node) {
-        return node.etcdctl("get", KEY, "--consistency=s", "--print-value-only")
-                .stdout()
-                .strip();
-    }
-
-    private static void overwrite(Path database) throws IOException {
-        String content = Files.readString(database, StandardCharsets.ISO_8859_1);
-        try (RandomAccessFile file = new RandomAccessFile(database.toFile(), "rw")) {
-            for (int at = content.indexOf(RIGHT); at >= 0; at = content.indexOf(RIGHT, at + 1)) {
-                file.seek(at);
-                file.writeBytes(WRONG);
-            }
-        }
+    private static Processes.Result get(LabNode node) {
+        return node.etcdctl("get", KEY, "--consistency=s", "--print-value-only");
     }
 }
