@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The revisions that this process has saved. It marks those as suspect that came after its member last agreed with the others. */
+/** The revisions that this process has saved. If its member differs, those since it last agreed with the others are suspect. */
 final class OwnRevisions {
     private static final Logger log = LoggerFactory.getLogger(OwnRevisions.class);
 

@@ -54,7 +54,7 @@ record Planner(
         refuse(choice.objection(source.candidate()));
         refuse(oldMembersOutside(source.candidate(), choice)
                 .map(it -> it.reason().why() + "; " + it.fix()));
-        Preparation.Prepared prepared = prepare(source, choice, survey);
+        Preparation.Prepared prepared = prepare(source, replay, survey);
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
         lines.addAll(prepared.findings());
         lines.addAll(earlyEnd);
@@ -182,9 +182,10 @@ record Planner(
     }
 
     /** If the data cannot be used, the failure offers the next best. */
-    private Preparation.Prepared prepare(Source source, DataChoice choice, Survey survey) throws CommandFailed {
+    private Preparation.Prepared prepare(Source source, ReplayPlan replay, Survey survey) throws CommandFailed {
+        DataChoice choice = replay.choice();
         try {
-            return new Preparation(site, tool, workspace, policy, new ReplayPlan(choice, request))
+            return new Preparation(site, tool, workspace, policy, replay)
                     .prepare(
                             source,
                             choice.known().highestRevision(),

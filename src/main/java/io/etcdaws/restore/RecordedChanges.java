@@ -19,6 +19,10 @@ import java.util.concurrent.atomic.AtomicReference;
 record RecordedChanges(Site site, Workspace workspace, Snapshots snapshots, List<Source> stored, Moment until) {
     /** The changes after a snapshot, and where they are from. */
     record After(Candidate snapshot, FetchedChanges fetched, RecordedChanges from) {
+        List<ChangeFile> suspect() throws IOException {
+            return from.snapshots().changesOf(fetched.cluster()).suspectBetween(fetched.after(), fetched.revision());
+        }
+
         /** The same revision, reached from the snapshot before; empty if the changes do not lead there. */
         Optional<Source> fromEarlierSnapshot() throws IOException {
             Optional<Candidate> earlier = from.bases().before(snapshot);

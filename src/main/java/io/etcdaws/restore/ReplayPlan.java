@@ -57,16 +57,12 @@ record ReplayPlan(DataChoice choice, Restore.Request request) {
                 };
     }
 
-    /** Returns the lines for the plan about revisions that came from a member with wrong data. */
+    /** Checks whether suspect revisions may be replayed. Returns the lines for the plan. */
     List<String> checkSuspect(RecordedChanges.After after) throws IOException, CommandFailed {
-        FetchedChanges changes = after.fetched();
         List<String> lines = new ArrayList<>();
-        for (ChangeFile mark : after.from()
-                .snapshots()
-                .changesOf(changes.cluster())
-                .suspectBetween(changes.after(), changes.revision())) {
+        for (ChangeFile mark : after.suspect()) {
             String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "
-                    + Math.max(changes.after(), mark.first() - 1);
+                    + Math.max(after.fetched().after(), mark.first() - 1);
             if (!choice.wish().mayReplayInDoubt(request.confirmed())) {
                 throw new CommandFailed(
                         ExitCode.REFUSED,

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The commands that are due: first those from the terminal and the web page, then those of a script or a story. */
 final class CommandQueue {
-    /** After this time without a leader, a command of a script that needs one is due anyway, and fails. */
+    /** How long a script waits for a leader that its next command needs. The command then fails. */
     private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
 
     private final Queue<SandboxCommand> typed = new ConcurrentLinkedQueue<>();

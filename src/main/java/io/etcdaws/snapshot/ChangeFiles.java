@@ -108,14 +108,22 @@ public final class ChangeFiles {
 
     /** Writes a file once. One that has its name has the same changes, and stays. */
     public void write(ChangeFile file, Content content) throws IOException {
-        try (SnapshotStore.Upload upload = store.create(directory + file)) {
-            content.writeTo(upload);
-            upload.commit();
-        }
+        create(file.toString(), content);
     }
 
     public void writeGap(ChangeFile gap, String reason) throws IOException {
-        write(gap, to -> to.write((reason + "\n").getBytes(StandardCharsets.UTF_8)));
+        createText(gap.toString(), reason);
+    }
+
+    private void createText(String name, String line) throws IOException {
+        create(name, to -> to.write((line + "\n").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void create(String name, Content content) throws IOException {
+        try (SnapshotStore.Upload upload = store.create(directory + name)) {
+            content.writeTo(upload);
+            upload.commit();
+        }
     }
 
     /** Why the revisions of a gap were not recorded, for people. */
@@ -129,13 +137,10 @@ public final class ChangeFiles {
 
     /** The mark has the revisions in its name. */
     public void markSuspect(ChangeFile revisions) throws IOException {
-        try (SnapshotStore.Upload upload = store.create(directory + SUSPECT + revisions)) {
-            upload.write((Provenance.describeSuspect(revisions) + "\n").getBytes(StandardCharsets.UTF_8));
-            upload.commit();
-        }
+        createText(SUSPECT + revisions, Provenance.describeSuspect(revisions));
     }
 
-    /** The marks that cover any revision after the first of these, up to the second. */
+    /** The marks that cover a revision above {@code after}, up to {@code last}. */
     public List<ChangeFile> suspectBetween(long after, long last) throws IOException {
         return store.listAfter(directory, SUSPECT + ChangeFile.after(after), PAGE).stream()
                 .filter(name -> name.startsWith(SUSPECT))

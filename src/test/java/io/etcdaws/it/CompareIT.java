@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -95,13 +94,6 @@ class CompareIT extends WholeProgramTest {
         requireLogin(node);
         assertSays("2 of 2 voters were compared", node.run("doctor"));
         group.nodes().forEach(each -> assertEquals(1, EtcdGateway.metric(each, WHOLE_HASHES)));
-    }
-
-    private void requireLogin(LabNode node) throws IOException {
-        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
-                .forEach(command -> node.etcdctl(command.split(" ", -1)).succeeded());
-        Path password = Files.writeString(directory.resolve("password"), "secret");
-        node.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
     }
 
     @Test

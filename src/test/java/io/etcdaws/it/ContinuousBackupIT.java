@@ -91,6 +91,18 @@ class ContinuousBackupIT extends WholeProgramTest {
         Stream.of(parts).forEach(part -> assertTrue(output.contains(part), () -> "no '" + part + "' in\n" + output));
     }
 
+    /** A cluster of one member, whose changes are being recorded. */
+    private record Recorded(LabGroup group, ChangeFiles files, KeyClient etcd, Processes.Running program) {}
+
+    private Recorded recorded() {
+        LabGroup group = groupOf(1);
+        LabNode node = backedUp(group.node(0));
+        group.serving();
+        Processes.Running program = periodicMode(node);
+        awaitSaid(program, RECORDING);
+        return new Recorded(group, files(group, LabGroup.clusterId(node)), new KeyClient(node), program);
+    }
+
     /** Terminates all instances, and launches a new one. */
     private static LabNode loseAll(LabGroup group) {
         group.nodes().forEach(LabNode::terminate);
@@ -102,10 +114,7 @@ class ContinuousBackupIT extends WholeProgramTest {
     @EnumSource(Etcd.class)
     void switchingAuthenticationOffAndOnCausesASnapshotEachTime(Etcd version) throws IOException {
         LabNode node = backedUp(groupOf(1, version, "--bcrypt-cost=4").serving().node(0));
-        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
-                .forEach(it -> etcdctl(node, it));
-        Path password = Files.writeString(directory.resolve("password"), "secret");
-        node.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+        requireLogin(node);
         Processes.Running program = periodicMode(node.with("ETCD_AWS_SNAPSHOT_INTERVAL", "5m"));
         awaitSaid(program, RECORDING);
         etcdctl(node, "user add later:secret --user root:secret");
@@ -140,9 +149,7 @@ class ContinuousBackupIT extends WholeProgramTest {
         setUp.accept(lost);
         group.serving();
         ClusterId cluster = ClusterId.parseHex(LabGroup.clusterId(lost));
-        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
-                .forEach(it -> etcdctl(lost, it));
-        lost.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
+        requireLogin(lost);
         Processes.Running program = periodicMode(lost);
         awaitSaid(program, RECORDING);
         etcdctl(lost, "user add later:secret --user root:secret");
@@ -228,17 +235,11 @@ class ContinuousBackupIT extends WholeProgramTest {
     @Test
     @Capability
     void restoresTheMomentBeforeAMistake() {
-        LabGroup group = groupOf(1);
-        LabNode lost = backedUp(group.node(0));
-        group.serving();
-        ChangeFiles files = files(group, LabGroup.clusterId(lost));
-        KeyClient etcd = new KeyClient(lost);
-        Processes.Running program = periodicMode(lost);
-        awaitSaid(program, RECORDING);
-        ChangeFile good = awaitSaved(files, etcd.write("key", "good"));
-        awaitSaved(files, etcd.write("key", "mistake"));
-        kill(program);
-        LabNode next = backedUp(loseAll(group));
+        Recorded cluster = recorded();
+        ChangeFile good = awaitSaved(cluster.files(), cluster.etcd().write("key", "good"));
+        awaitSaved(cluster.files(), cluster.etcd().write("key", "mistake"));
+        kill(cluster.program());
+        LabNode next = backedUp(loseAll(cluster.group()));
         next.machine().boot();
         next.machine().supervise();
 
@@ -257,17 +258,11 @@ class ContinuousBackupIT extends WholeProgramTest {
 
     @Test
     void takesNoSuspectRevisionUnlessItIsToldTo() throws IOException {
-        LabGroup group = groupOf(1);
-        LabNode lost = backedUp(group.node(0));
-        group.serving();
-        ChangeFiles files = files(group, LabGroup.clusterId(lost));
-        KeyClient etcd = new KeyClient(lost);
-        Processes.Running program = periodicMode(lost);
-        awaitSaid(program, RECORDING);
-        awaitSaved(files, etcd.write("key", "good"));
-        files.markSuspect(awaitSaved(files, etcd.write("key", "suspect")));
-        kill(program);
-        LabNode next = backedUp(loseAll(group));
+        Recorded cluster = recorded();
+        awaitSaved(cluster.files(), cluster.etcd().write("key", "good"));
+        cluster.files().markSuspect(awaitSaved(cluster.files(), cluster.etcd().write("key", "suspect")));
+        kill(cluster.program());
+        LabNode next = backedUp(loseAll(cluster.group()));
 
         String suspect = "the recorded revisions 3 to 3 are suspect, because the data of the member";
         assertEnds(7, suspect, next.run("snapshot", "restore", "latest", "--yes"));
@@ -360,22 +355,20 @@ class ContinuousBackupIT extends WholeProgramTest {
 
     @Test
     void recordsACompactionThatItMissedAsAGapWhichASnapshotEnds() throws IOException {
-        LabGroup group = groupOf(1);
-        LabNode node = backedUp(group.node(0));
-        group.serving();
-        ChangeFiles files = files(group, LabGroup.clusterId(node));
-        KeyClient etcd = new KeyClient(node);
-        Processes.Running before = periodicMode(node);
-        awaitSaid(before, RECORDING);
-        awaitSaved(files, etcd.write("key", "2"));
-        kill(before);
-        etcd.write("key", "3");
-        etcd.call("kv/compaction", "{\"revision\":" + etcd.write("key", "4") + "}");
+        Recorded cluster = recorded();
+        LabNode node = cluster.group().node(0);
+        awaitSaved(cluster.files(), cluster.etcd().write("key", "2"));
+        kill(cluster.program());
+        cluster.etcd().write("key", "3");
+        cluster.etcd().call("kv/compaction", "{\"revision\":" + cluster.etcd().write("key", "4") + "}");
 
         awaitSaid(periodicMode(node), "because the recorded changes have a gap");
-        awaitSaved(files, etcd.write("key", "5"));
+        awaitSaved(cluster.files(), cluster.etcd().write("key", "5"));
 
-        assertSays(files.reasonOf(files.lastAfter(0, ChangeFile::gap).orElseThrow()), "compacted");
+        assertSays(
+                cluster.files()
+                        .reasonOf(cluster.files().lastAfter(0, ChangeFile::gap).orElseThrow()),
+                "compacted");
         assertEnds(7, "revisions 3 to 4 were not recorded", restore(node, "latest --replace --revision 3"));
         assertSays(restore(node, "latest --replace --revision 5").succeeded(), "Replayed 1 recorded revisions");
     }

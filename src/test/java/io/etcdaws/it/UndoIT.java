@@ -169,13 +169,7 @@ class UndoIT extends WholeProgramTest {
         IntStream.range(0, 100).forEach(key -> put(node, "/a/" + key, key + "y".repeat(10_000)));
         String good = etcdctl(node, "get --prefix /a/");
         etcdctl(node, "del --prefix /a/");
-        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
-                .forEach(it -> etcdctl(node, it));
-        node.with("ETCD_AWS_ETCD_USERNAME", "root")
-                .with(
-                        "ETCD_AWS_ETCD_PASSWORD_FILE",
-                        Files.writeString(directory.resolve("password"), "secret")
-                                .toString());
+        requireLogin(node);
 
         String history = run(node, "history --prefix /a/").succeeded();
         assertSays(history, "(there are no times, because", "revision 103  deleted 101 keys");

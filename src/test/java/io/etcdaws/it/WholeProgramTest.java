@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,5 +53,13 @@ abstract class WholeProgramTest {
     static void assertEnds(int exitCode, String said, Result result) {
         assertEquals(exitCode, result.exitCode(), result::toString);
         assertTrue(result.stderr().contains(said), () -> "'" + said + "' was not said: " + result);
+    }
+
+    /** Switches authentication on, and lets the program on this node log in as root. */
+    void requireLogin(LabNode node) throws IOException {
+        Stream.of("user add root:secret", "user grant-role root root", "auth enable")
+                .forEach(command -> node.etcdctl(command.split(" ", -1)).succeeded());
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        node.with("ETCD_AWS_ETCD_USERNAME", "root").with("ETCD_AWS_ETCD_PASSWORD_FILE", password.toString());
     }
 }

@@ -40,7 +40,7 @@ public record Provenance(Optional<MemberId> member, Optional<Instant> agreedAt, 
         return new Provenance(Optional.of(saver), agreedAt, suspect);
     }
 
-    /** Whether changes stay trusted although the member that they came from differs now. Without a time, it was never seen to agree. */
+    /** Whether a member that differs now has saved these changes before it last agreed. Without a time, it never did. */
     public static boolean isTrusted(ChangeFile saved, Optional<Instant> agreedAt) {
         return agreedAt.filter(saved.at()::isBefore).isPresent();
     }
