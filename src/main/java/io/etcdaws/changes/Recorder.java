@@ -55,7 +55,7 @@ final class Recorder {
     private final SavedChanges saved;
     private final OwnRevisions own;
 
-    private Optional<Recording> recording = Optional.empty();
+    private Optional<WatchReader> recording = Optional.empty();
     private Optional<Sealed> sealed = Optional.empty();
     private boolean recordsHere;
     private Duration behind = Duration.ZERO;
@@ -151,7 +151,7 @@ final class Recorder {
     }
 
     /** Returns whether there was anything to write. */
-    private boolean save(Recording from, ChangeSource member, RecorderTurn turn) throws IOException {
+    private boolean save(WatchReader from, ChangeSource member, RecorderTurn turn) throws IOException {
         boolean repeated = sealed.isPresent();
         writeSealed();
         Optional<Batch> taken = from.take();
@@ -175,7 +175,7 @@ final class Recorder {
         }
     }
 
-    private void supervise(Recording current, ChangeSource member, long ofMember, RecorderTurn turn)
+    private void supervise(WatchReader current, ChangeSource member, long ofMember, RecorderTurn turn)
             throws IOException {
         Optional<Exception> end = current.end();
         Instant now = parts.monotonic().instant();
@@ -185,7 +185,7 @@ final class Recorder {
         }
         save(current, member, turn);
         close();
-        if (end.orElse(null) instanceof Recording.Gap gap) {
+        if (end.orElse(null) instanceof WatchReader.Gap gap) {
             long before = saved.revision();
             saved.refresh();
             if (saved.revision() == before) {
@@ -224,7 +224,7 @@ final class Recorder {
                     parts.clock().instant(),
                     turn.rank());
         }
-        recording = Optional.of(Recording.start(member, cluster, saved.revision(), sightings, parts));
+        recording = Optional.of(WatchReader.start(member, cluster, saved.revision(), sightings, parts));
         progress = new WatchProgress(0, parts.monotonic().instant());
         nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
@@ -258,7 +258,7 @@ final class Recorder {
             sealed = Optional.empty();
         }
         if (recording.isPresent()) {
-            Recording ended = recording.get();
+            WatchReader ended = recording.get();
             recording = Optional.empty();
             ended.close();
         }

@@ -7,8 +7,8 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.node.reports.AuditSender;
-import io.etcdaws.node.reports.Journal;
 import io.etcdaws.node.reports.SharedFile;
+import io.etcdaws.node.reports.SystemdJournal;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -27,7 +27,8 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
     private final Duration retryDelay;
 
     /** The cursor is that of the last line that was sent, and the lines follow it. */
-    record Plan(List<String> logGroups, SharedFile cursorFile, Optional<String> cursor, List<Journal.Line> lines) {}
+    record Plan(
+            List<String> logGroups, SharedFile cursorFile, Optional<String> cursor, List<SystemdJournal.Line> lines) {}
 
     private record Description(List<String> logGroups, List<String> lines) {}
 
@@ -66,10 +67,10 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
         }
     }
 
-    private static List<Journal.Line> readUnsent(Session session, Optional<String> cursor)
+    private static List<SystemdJournal.Line> readUnsent(Session session, Optional<String> cursor)
             throws IOException, InterruptedException {
-        List<Journal.Line> lines = new ArrayList<>();
-        try (Journal journal = Journal.open(session.environment(), cursor, false)) {
+        List<SystemdJournal.Line> lines = new ArrayList<>();
+        try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
             for (var line = journal.next();
                     line.isPresent() && lines.size() < MOST_PLANNED_LINES;
                     line = journal.next()) {
@@ -81,7 +82,8 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
 
     @Override
     public Report describe(Plan plan) {
-        List<String> messages = plan.lines().stream().map(Journal.Line::message).toList();
+        List<String> messages =
+                plan.lines().stream().map(SystemdJournal.Line::message).toList();
         List<String> text = new ArrayList<>(messages);
         text.add(
                 0,
@@ -105,11 +107,11 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
                 session.terminal().errors());
         Optional<String> cursor = plan.cursor();
         try {
-            for (Journal.Line line : plan.lines()) {
+            for (SystemdJournal.Line line : plan.lines()) {
                 sender.send(line);
                 cursor = Optional.of(line.cursor());
             }
-            try (Journal journal = Journal.open(session.environment(), cursor, true)) {
+            try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, true)) {
                 for (var line = journal.next(); line.isPresent(); line = journal.next()) {
                     sender.send(line.get());
                 }

@@ -7,7 +7,7 @@ import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.setup.Host;
-import io.etcdaws.node.setup.Planner;
+import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -41,7 +41,7 @@ record ForInstallCommand(Host.Opener hosts) implements Query {
             if (reason.isPresent()) {
                 throw new CommandFailed(ExitCode.FAILED, reason.get());
             }
-            new Planner(run.host(), run.options()).check();
+            new SetupPlanner(run.host(), run.options()).check();
             String role = run.options().role().name().toLowerCase(Locale.ROOT);
             return Report.of(role, Map.of("role", role));
         });

@@ -8,8 +8,8 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.setup.Host;
 import io.etcdaws.node.setup.Installer;
-import io.etcdaws.node.setup.Planner;
 import io.etcdaws.node.setup.SetupPlan;
+import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.setup.StackReport;
 import io.etcdaws.reconcile.CommandFailed;
@@ -40,7 +40,7 @@ record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
     @Override
     public Plan plan(Session session) throws IOException, CommandFailed, Misuse {
         SetupRun run = SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
-        return new Plan(run, run.attempt(new Planner(run.host(), run.options())::plan));
+        return new Plan(run, run.attempt(new SetupPlanner(run.host(), run.options())::plan));
     }
 
     @Override

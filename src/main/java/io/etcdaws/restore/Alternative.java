@@ -10,8 +10,7 @@ import java.io.IOException;
 record Alternative(DataChoice choice, Survey survey) {
     /** The sentence to add to the failure; empty if there is no other data. */
     String to(Source source, IOException failure) {
-        Candidate snapshot =
-                source.changes().map(RecordedChanges.After::snapshot).orElse(source.candidate());
+        Candidate snapshot = source.changes().map(ReplaySources.After::snapshot).orElse(source.candidate());
         boolean damaged = failure instanceof DamagedSnapshot;
         KnownData others = damaged ? choice.known().without(snapshot) : choice.known();
         return new DataChoice(choice.wish(), others, choice.seen())

@@ -103,7 +103,7 @@ record OtherLocation(Site site, Workspace workspace, Observation seen, URI url, 
         if (latest.isEmpty()) {
             return latest;
         }
-        Source source = new RecordedChanges(site, workspace, snapshots, stored.readable(), until)
+        Source source = new ReplaySources(site, workspace, snapshots, stored.readable(), until)
                 .addTo(latest.get().candidate())
                 .orElse(latest.get());
         return Optional.of(source.as(source.candidate().ofGroup(group)));

@@ -62,7 +62,7 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
 
     /** A snapshot that is damaged, or has later changes than its description says, costs nothing if the one before it leads as far. */
     private Database replayed(Source source, List<String> findings) throws IOException, CommandFailed {
-        RecordedChanges.After changes = source.changes().orElseThrow();
+        ReplaySources.After changes = source.changes().orElseThrow();
         try {
             return replay(source, changes, findings);
         } catch (DamagedSnapshot | TooLate e) {
@@ -76,7 +76,7 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         }
     }
 
-    private Database replay(Source source, RecordedChanges.After after, List<String> findings)
+    private Database replay(Source source, ReplaySources.After after, List<String> findings)
             throws IOException, CommandFailed {
         FetchedChanges changes = after.fetched();
         List<String> suspect = plan.checkSuspect(after);

@@ -58,7 +58,7 @@ record ReplayPlan(DataChoice choice, Restore.Request request) {
     }
 
     /** Checks whether suspect revisions may be replayed. Returns the lines for the plan. */
-    List<String> checkSuspect(RecordedChanges.After after) throws IOException, CommandFailed {
+    List<String> checkSuspect(ReplaySources.After after) throws IOException, CommandFailed {
         List<String> lines = new ArrayList<>();
         for (ChangeFile mark : after.suspect()) {
             String said = Provenance.describeSuspect(mark) + ". To end before them, use --revision "

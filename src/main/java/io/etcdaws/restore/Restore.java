@@ -30,7 +30,7 @@ import java.util.Optional;
  * Restores a snapshot on this node as a new cluster, step by step:
  *
  * <ol>
- *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link Planner};
+ *   <li>choose the data, make a new data directory from it, and try that. This is the plan, see {@link RestorePlanner};
  *   <li>wait until the old cluster has had time to recover;
  *   <li>write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
@@ -91,7 +91,7 @@ public final class Restore implements Closeable {
     public record Target(Path dataDirectory, Optional<Path> log, Path peersFile, Policy policy) {}
 
     private final Site site;
-    private final Planner planner;
+    private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
     private final StartLock lock;
@@ -101,7 +101,7 @@ public final class Restore implements Closeable {
         this.site = site;
         this.data = new RestoredData(target.dataDirectory(), target.log());
         this.workspace = data.workspace();
-        this.planner = new Planner(site, tool, data, workspace, target.policy(), request);
+        this.planner = new RestorePlanner(site, tool, data, workspace, target.policy(), request);
         // Keeps other runs of this program from deciding how etcd starts.
         this.lock = new StartLock(target.peersFile());
         this.request = request;

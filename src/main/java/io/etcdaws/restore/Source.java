@@ -26,7 +26,7 @@ record Source(
         OptionalLong size,
         Optional<String> etcdVersion,
         Opener opener,
-        Optional<RecordedChanges.After> changes) {
+        Optional<ReplaySources.After> changes) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailed;

@@ -63,7 +63,7 @@ final class Survey {
         if (base.isEmpty()) {
             return Optional.empty();
         }
-        RecordedChanges recorded = recorded(choice.wish().until()).orElseThrow();
+        ReplaySources recorded = recorded(choice.wish().until()).orElseThrow();
         try {
             long last = recorded.lastAfter(base.get())
                     .map(ChangeFile::last)
@@ -96,7 +96,7 @@ final class Survey {
 
     /** The last file with recorded changes that some data of this group lacks. */
     Optional<ChangeFile> lastChangesAfter(Candidate chosen) {
-        Optional<RecordedChanges> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
+        Optional<ReplaySources> recorded = recorded(Moment.LATEST).filter(it -> storeFailure.isEmpty());
         try {
             return recorded.isEmpty() ? Optional.empty() : recorded.get().lastAfter(chosen);
         } catch (IOException e) {
@@ -118,9 +118,9 @@ final class Survey {
         }
     }
 
-    private Optional<RecordedChanges> recorded(Moment until) {
+    private Optional<ReplaySources> recorded(Moment until) {
         return site.snapshots(seen)
-                .map(snapshots -> new RecordedChanges(site, workspace, snapshots, List.copyOf(storedSnapshots), until));
+                .map(snapshots -> new ReplaySources(site, workspace, snapshots, List.copyOf(storedSnapshots), until));
     }
 
     KnownData known() {

@@ -2,7 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
-import io.etcdaws.sandbox.SandboxCommand.Verb;
+import io.etcdaws.sandbox.TypedCommand.Verb;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,8 +18,8 @@ final class CommandQueue {
     /** How long a script waits for a leader that its next command needs. The command then fails. */
     private static final Duration TIME_TO_ELECT = Duration.ofSeconds(30);
 
-    private final Queue<SandboxCommand> typed = new ConcurrentLinkedQueue<>();
-    private final Queue<SandboxCommand> script = new ArrayDeque<>();
+    private final Queue<TypedCommand> typed = new ConcurrentLinkedQueue<>();
+    private final Queue<TypedCommand> script = new ArrayDeque<>();
     private final Reporter reporter;
     private final boolean interactive;
     private Optional<ScriptWait> waiting = Optional.empty();
@@ -27,12 +27,12 @@ final class CommandQueue {
     private Optional<Instant> electionSince = Optional.empty();
 
     /** With a script file, nobody can type, and the sandbox ends with the script. */
-    CommandQueue(Reporter reporter, Optional<List<SandboxCommand>> file) {
+    CommandQueue(Reporter reporter, Optional<List<TypedCommand>> file) {
         this.reporter = reporter;
         this.interactive = file.isEmpty();
         if (file.isPresent()) {
             script.addAll(file.get());
-            script.add(SandboxCommand.QUIT);
+            script.add(TypedCommand.QUIT);
         }
     }
 
@@ -46,7 +46,7 @@ final class CommandQueue {
             if (failure != null) {
                 reporter.refuse("cannot read the keyboard: " + failure.getMessage());
             } else if (reporter.terminal().isLive()) {
-                typed.add(SandboxCommand.QUIT);
+                typed.add(TypedCommand.QUIT);
             }
         });
     }
@@ -55,7 +55,7 @@ final class CommandQueue {
     void type(String line) {
         try {
             require(interactive, "a script is running, so this is not possible: " + line);
-            SandboxCommand.parse(line).ifPresent(typed::add);
+            TypedCommand.parse(line).ifPresent(typed::add);
         } catch (SandboxException e) {
             reporter.refuse(String.valueOf(e.getMessage()));
         }
@@ -67,8 +67,8 @@ final class CommandQueue {
      * @param state read after the last command
      * @param busy whether the last command still runs; a script waits for its end
      */
-    Optional<SandboxCommand> next(SandboxState state, Instant now, boolean busy) {
-        SandboxCommand command = typed.poll();
+    Optional<TypedCommand> next(SandboxState state, Instant now, boolean busy) {
+        TypedCommand command = typed.poll();
         if (command == null) {
             return busy ? Optional.empty() : continueScript(state, now);
         }
@@ -80,9 +80,9 @@ final class CommandQueue {
         return Optional.empty();
     }
 
-    private Optional<SandboxCommand> continueScript(SandboxState state, Instant now) {
+    private Optional<TypedCommand> continueScript(SandboxState state, Instant now) {
         waiting = waiting.filter(wait -> !wait.isOver(state, Duration.between(since, now)));
-        SandboxCommand next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
+        TypedCommand next = waiting.isPresent() || awaitsElection(state, now) ? null : script.poll();
         if (next == null || next.verb() != Verb.WAIT) {
             return Optional.ofNullable(next);
         }
@@ -93,7 +93,7 @@ final class CommandQueue {
     }
 
     private boolean awaitsElection(SandboxState state, Instant now) {
-        SandboxCommand next = script.peek();
+        TypedCommand next = script.peek();
         boolean lacksLeader =
                 next != null && next.needsLeader() && state.find("leader").isEmpty();
         electionSince = lacksLeader ? electionSince.or(() -> Optional.of(now)) : Optional.empty();

@@ -17,14 +17,14 @@ record LoopbackNetwork(String prefix, ServerSocket claim) {
     private static final int MOST_INSTANCES = 254;
 
     /** Whoever listens on this port owns the network. */
-    private static final int CLAIM_PORT = Machine.MANAGEMENT_PORT + Machine.ETCD_OFFSET;
+    private static final int CLAIM_PORT = SandboxMachine.MANAGEMENT_PORT + SandboxMachine.ETCD_OFFSET;
 
     private static final List<Integer> PORTS = List.of(
-            Machine.MANAGEMENT_PORT,
-            Machine.CLIENT_PORT,
-            Machine.PEER_PORT,
-            Machine.CLIENT_PORT + Machine.ETCD_OFFSET,
-            Machine.PEER_PORT + Machine.ETCD_OFFSET);
+            SandboxMachine.MANAGEMENT_PORT,
+            SandboxMachine.CLIENT_PORT,
+            SandboxMachine.PEER_PORT,
+            SandboxMachine.CLIENT_PORT + SandboxMachine.ETCD_OFFSET,
+            SandboxMachine.PEER_PORT + SandboxMachine.ETCD_OFFSET);
 
     /** Takes the first unused network. */
     static LoopbackNetwork take() {
@@ -37,8 +37,9 @@ record LoopbackNetwork(String prefix, ServerSocket claim) {
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("on each of the networks 127." + FIRST + ".0.* to 127." + LAST
-                        + ".0.* something listens on one of the ports " + Machine.MANAGEMENT_PORT + " to "
-                        + Machine.PEER_PORT + " and " + CLAIM_PORT + " to " + (Machine.PEER_PORT + Machine.ETCD_OFFSET)
+                        + ".0.* something listens on one of the ports " + SandboxMachine.MANAGEMENT_PORT + " to "
+                        + SandboxMachine.PEER_PORT + " and " + CLAIM_PORT + " to "
+                        + (SandboxMachine.PEER_PORT + SandboxMachine.ETCD_OFFSET)
                         + ", such as an etcd on 0.0.0.0. Stop it first."));
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class Machines {
     private final WorkDirectory work;
     private final EmulatedAws aws;
-    private final Map<String, Machine> machines = new TreeMap<>();
+    private final Map<String, SandboxMachine> machines = new TreeMap<>();
     private boolean closed;
 
     Machines(WorkDirectory work, EmulatedAws aws) {
@@ -23,30 +23,30 @@ final class Machines {
         this.aws = aws;
     }
 
-    synchronized Map<String, Machine> all() {
+    synchronized Map<String, SandboxMachine> all() {
         return new TreeMap<>(machines);
     }
 
     synchronized Map<String, List<Long>> pids() {
-        return machines.values().stream().collect(Collectors.toMap(Machine::id, Machine::pids));
+        return machines.values().stream().collect(Collectors.toMap(SandboxMachine::id, SandboxMachine::pids));
     }
 
     /** Where clients find etcd. */
     synchronized List<String> clientUrls() {
-        return machines.values().stream().map(Machine::clientUrl).toList();
+        return machines.values().stream().map(SandboxMachine::clientUrl).toList();
     }
 
-    synchronized void with(String id, Consumer<Machine> action) {
+    synchronized void with(String id, Consumer<SandboxMachine> action) {
         Optional.ofNullable(machines.get(id)).ifPresent(action);
     }
 
     /** Whether an operator's command runs on any of them. */
     synchronized boolean areBusy() {
-        return machines.values().stream().anyMatch(Machine::isBusy);
+        return machines.values().stream().anyMatch(SandboxMachine::isBusy);
     }
 
     /** Starts and stops machines to match the instances. */
-    synchronized void follow(List<CloudInstance> instances, Machine.Host host) {
+    synchronized void follow(List<CloudInstance> instances, SandboxMachine.Host host) {
         if (closed) {
             return;
         }
@@ -58,14 +58,14 @@ final class Machines {
                 aws.withdrawMetadata(instance);
             }
         }
-        machines.values().forEach(Machine::supervise);
+        machines.values().forEach(SandboxMachine::supervise);
         work.killOnExit(pids().values().stream().flatMap(List::stream));
     }
 
-    private Machine switchOn(CloudInstance instance, Machine.Host host) {
+    private SandboxMachine switchOn(CloudInstance instance, SandboxMachine.Host host) {
         try {
             String metadata = aws.serveMetadata(instance).toCompletableFuture().join();
-            return new Machine(host, instance, work.directory().resolve("node-" + instance.number()), metadata);
+            return new SandboxMachine(host, instance, work.directory().resolve("node-" + instance.number()), metadata);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -73,7 +73,7 @@ final class Machines {
 
     synchronized void close() {
         closed = true;
-        machines.values().forEach(Machine::powerOff);
+        machines.values().forEach(SandboxMachine::powerOff);
         machines.clear();
     }
 }

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class PortProxy {
     private static final int CONNECT_MILLIS = 200;
 
-    private final Machine.Host host;
+    private final SandboxMachine.Host host;
     private final Tcp tcp;
     private final CloudInstance node;
     private final int port;
     private @Nullable CompletableFuture<Tcp.ServerBinding> binding;
 
-    PortProxy(Machine.Host host, CloudInstance node, int port) {
+    PortProxy(SandboxMachine.Host host, CloudInstance node, int port) {
         this.host = host;
         this.tcp = Tcp.get(Adapter.toClassic(host.system()));
         this.node = node;
@@ -57,7 +57,7 @@ final class PortProxy {
 
     private boolean etcdListens() {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(node.address(), port + Machine.ETCD_OFFSET), CONNECT_MILLIS);
+            socket.connect(new InetSocketAddress(node.address(), port + SandboxMachine.ETCD_OFFSET), CONNECT_MILLIS);
             return true;
         } catch (IOException e) {
             return false;
@@ -68,7 +68,8 @@ final class PortProxy {
         Link link = new Link(node.id(), () -> findOwner(connection.remoteAddress()));
         Flow<ByteString, ByteString, NotUsed> gate = Flow.of(ByteString.class)
                 .mapAsync(1, bytes -> host.network().whenOpen(link).thenApply(open -> bytes));
-        Flow<ByteString, ByteString, ?> etcd = tcp.outgoingConnection(node.address(), port + Machine.ETCD_OFFSET);
+        Flow<ByteString, ByteString, ?> etcd =
+                tcp.outgoingConnection(node.address(), port + SandboxMachine.ETCD_OFFSET);
         connection.handleWith(gate.via(etcd).via(gate), host.system());
     }
 

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** Sends the same messages to the terminal and the web page. Thread-safe. */
-record Reporter(Terminal terminal, Journal journal) {
+record Reporter(Display terminal, Journal journal) {
     void report(Topic topic, String text) {
         report(topic, text, "", List.of());
     }

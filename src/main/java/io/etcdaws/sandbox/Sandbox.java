@@ -49,16 +49,16 @@ public final class Sandbox {
         FAILED
     }
 
-    private final Terminal terminal;
+    private final Display terminal;
     private final Reporter reporter;
     private final CommandQueue commands;
     private final Cloud cloud;
     private final LoopbackNetwork addresses;
     private final WorkDirectory work;
     private final Machines machines;
-    private final Machine.Host host;
+    private final SandboxMachine.Host host;
     private final Watcher watcher;
-    private final CommandRunner runner;
+    private final TypedCommandRunner runner;
     private final Client client;
     private final String page;
     private final SandboxTimeline timeline;
@@ -67,12 +67,12 @@ public final class Sandbox {
 
     /** Checks the options before it starts anything. */
     private Sandbox(SandboxOptions options, PrintStream out) throws IOException {
-        Optional<List<SandboxCommand>> script = options.script().map(Sandbox::readScript);
+        Optional<List<TypedCommand>> script = options.script().map(Sandbox::readScript);
         EtcdBinary etcd = EtcdBinary.find(options.etcd(), System.getenv().getOrDefault("PATH", ""));
         List<String> java = javaCommand();
         this.addresses = LoopbackNetwork.take();
 
-        this.terminal = Terminal.of(out, script.isEmpty());
+        this.terminal = Display.of(out, script.isEmpty());
         this.reporter = new Reporter(terminal, new Journal());
         this.timeline = new SandboxTimeline(reporter, state);
         this.commands = new CommandQueue(reporter, script);
@@ -84,11 +84,12 @@ public final class Sandbox {
         this.machines = new Machines(work, aws);
         SandboxNetwork network = new SandboxNetwork();
         SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
-        this.host = new Machine.Host(etcd, java, apis, work.directory().resolve("snapshots"), system, network, owners);
+        this.host = new SandboxMachine.Host(
+                etcd, java, apis, work.directory().resolve("snapshots"), system, network, owners);
         this.watcher = new Watcher(system, cloud, network);
         String greeting = "an emulated AWS at " + apis + ", etcd " + etcd.version() + ", the group " + GROUP + " of "
                 + options.nodes() + ", logs in " + work.directory();
-        this.runner = new CommandRunner(cloud, machines, network, reporter, greeting);
+        this.runner = new TypedCommandRunner(cloud, machines, network, reporter, greeting);
         this.client = new Client(system, machines::clientUrls);
         LongFunction<View> views = after -> view.view(reporter.journal().after(after));
         this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
@@ -97,9 +98,9 @@ public final class Sandbox {
         }
     }
 
-    private static List<SandboxCommand> readScript(Path script) {
+    private static List<TypedCommand> readScript(Path script) {
         try {
-            return SandboxCommand.parseScript(Files.readAllLines(script));
+            return TypedCommand.parseScript(Files.readAllLines(script));
         } catch (NoSuchFileException e) {
             throw new SandboxException("there is no script " + script);
         } catch (CharacterCodingException e) {
@@ -151,8 +152,8 @@ public final class Sandbox {
             state = watcher.read(machines.all());
             view.follow(state);
             timeline.follow(state);
-            Optional<SandboxCommand> command = carryOutNext();
-            if (command.equals(Optional.of(SandboxCommand.QUIT))) {
+            Optional<TypedCommand> command = carryOutNext();
+            if (command.equals(Optional.of(TypedCommand.QUIT))) {
                 return;
             }
             terminal.draw(state);
@@ -164,9 +165,9 @@ public final class Sandbox {
         }
     }
 
-    private Optional<SandboxCommand> carryOutNext() {
+    private Optional<TypedCommand> carryOutNext() {
         try {
-            Optional<SandboxCommand> command = commands.next(state, Instant.now(), machines.areBusy());
+            Optional<TypedCommand> command = commands.next(state, Instant.now(), machines.areBusy());
             command.ifPresent(it -> runner.carryOut(it, state));
             return command;
         } catch (Refusal e) {

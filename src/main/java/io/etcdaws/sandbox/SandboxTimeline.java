@@ -1,7 +1,7 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.view.Event.Topic;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.etcdaws.sandbox;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Event;
@@ -158,7 +158,7 @@ final class SandboxView {
         facts.put("Address", node.instance().address());
         node.etcdStatus().ifPresent(etcd -> {
             facts.put("etcd", etcd.version());
-            facts.put("Database", Card.size(etcd.dbSize(), OptionalLong.of(Machine.QUOTA_BYTES)));
+            facts.put("Database", Card.size(etcd.dbSize(), OptionalLong.of(SandboxMachine.QUOTA_BYTES)));
         });
         return facts;
     }

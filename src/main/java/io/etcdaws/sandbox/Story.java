@@ -70,8 +70,8 @@ enum Story {
         return title;
     }
 
-    List<SandboxCommand> commands() {
-        return SandboxCommand.parseScript(script.lines().toList());
+    List<TypedCommand> commands() {
+        return TypedCommand.parseScript(script.lines().toList());
     }
 
     /** The name in commands. */

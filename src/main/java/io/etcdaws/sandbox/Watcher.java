@@ -3,7 +3,7 @@ package io.etcdaws.sandbox;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import com.google.gson.annotations.SerializedName;
-import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.math.BigInteger;
@@ -64,7 +64,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
     }
 
     /** Takes as long as the slowest answer. */
-    SandboxState read(Map<String, Machine> machines) {
+    SandboxState read(Map<String, SandboxMachine> machines) {
         Map<String, Answers> asked = new LinkedHashMap<>();
         machines.forEach((id, machine) -> asked.put(id, ask(machine)));
         // The leader's list, or else anybody's.
@@ -75,14 +75,14 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
                 .orElse(List.of());
         List<NodeState> nodes = new ArrayList<>();
         for (CloudInstance instance : cloud.inGroup()) {
-            Optional<Machine> machine = Optional.ofNullable(machines.get(instance.id()));
+            Optional<SandboxMachine> machine = Optional.ofNullable(machines.get(instance.id()));
             Optional<Answers> answers = Optional.ofNullable(asked.get(instance.id()));
             nodes.add(new NodeState(
                     instance,
-                    machine.map(Machine::etcdState),
+                    machine.map(SandboxMachine::etcdState),
                     network.isIsolated(instance.id()),
                     members.stream().filter(member -> member.runsOn(instance)).findFirst(),
-                    machine.map(Machine::programStarts).orElse(0),
+                    machine.map(SandboxMachine::programStarts).orElse(0),
                     answers.flatMap(it -> it.status().join()).orElse(NodeStatus.NONE),
                     answers.flatMap(it -> it.etcd().join())));
         }
@@ -92,7 +92,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
         return new SandboxState(cloud.desired(), cloud.refreshing(), nodes, strays);
     }
 
-    private Answers ask(Machine machine) {
+    private Answers ask(SandboxMachine machine) {
         return new Answers(
                 Background.send(system, HttpRequest.GET(machine.managementUrl() + "/status"), TIMEOUT)
                         .thenApply(body -> parse(body.map(this::withNodeNames), NodeStatus.class)),
@@ -100,7 +100,7 @@ record Watcher(ActorSystem<?> system, Cloud cloud, SandboxNetwork network) {
                 askEtcd(machine, "/v3/maintenance/status", EtcdStatus.class));
     }
 
-    private <T> CompletableFuture<Optional<T>> askEtcd(Machine machine, String path, Class<T> type) {
+    private <T> CompletableFuture<Optional<T>> askEtcd(SandboxMachine machine, String path, Class<T> type) {
         HttpRequest post = HttpRequest.POST(machine.etcdUrl() + path).withEntity(ContentTypes.APPLICATION_JSON, "{}");
         return machine.etcdState() == EtcdState.HANGS
                 ? CompletableFuture.completedFuture(Optional.empty())

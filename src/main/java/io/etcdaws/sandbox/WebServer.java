@@ -111,7 +111,7 @@ record WebServer(
         sandbox.add("stories", stories);
         sandbox.addProperty("desired", state.get().desired());
         sandbox.add("isolated", idsOf(NodeState::isolated));
-        sandbox.add("frozen", idsOf(node -> node.etcdIs(Machine.EtcdState.HANGS)));
+        sandbox.add("frozen", idsOf(node -> node.etcdIs(SandboxMachine.EtcdState.HANGS)));
         sandbox.add("client", new Gson().toJsonTree(client.recent()));
         JsonObject view = views.apply(after).toJson();
         view.add("sandbox", sandbox);

@@ -32,10 +32,10 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
                 ExitCode.CONFIGURATION,
                 "--at requires recorded changes, because etcd knows no times, but " + Backup.NO_LOCATION
                         + ". Find the revision with etcd-aws history, and use --revision"));
-        RecordedChanges changes = new RecordedChanges(from.changes(), scratch);
+        ChangePortions changes = new ChangePortions(from.changes(), scratch);
         List<Snapshot> snapshots = from.snapshots();
         for (Duration waited = Duration.ZERO; ; waited = waited.plus(PAUSE)) {
-            RecordedChanges.Around around = changes.around(time);
+            ChangePortions.Around around = changes.around(time);
             Optional<Known> known = lastKnown(time, around.before(), snapshots);
             if (around.after().isPresent()) {
                 return findIn(around.after().get(), time, known, from);
@@ -77,7 +77,7 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
                     + from.changes().reasonOf(file);
             throw unknown(time, known.isEmpty() ? from.whyNothingEarlier() : why, known);
         }
-        FetchedChanges fetched = new RecordedChanges(from.changes(), scratch).fetch(file.first() - 1, Moment.at(time));
+        FetchedChanges fetched = new ChangePortions(from.changes(), scratch).fetch(file.first() - 1, Moment.at(time));
         if (fetched.stop().isPresent()) {
             throw unknown(time, fetched.stop().get().why(), known);
         }

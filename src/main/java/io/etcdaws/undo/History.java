@@ -47,7 +47,7 @@ public final class History {
     public void list(Optional<Backup> backup, Optional<KeySpace> etcd, Instant since, Scratch scratch)
             throws IOException {
         OptionalLong recorded = backup.isPresent()
-                ? listRecorded(new RecordedChanges(backup.get().changes(), scratch), since)
+                ? listRecorded(new ChangePortions(backup.get().changes(), scratch), since)
                 : OptionalLong.empty();
         if (recorded.isEmpty()) {
             note("there are no times, because "
@@ -63,8 +63,8 @@ public final class History {
     }
 
     /** Returns the last recorded revision. */
-    private OptionalLong listRecorded(RecordedChanges changes, Instant since) throws IOException {
-        RecordedChanges.Around around = changes.around(since.minusMillis(1));
+    private OptionalLong listRecorded(ChangePortions changes, Instant since) throws IOException {
+        ChangePortions.Around around = changes.around(since.minusMillis(1));
         Optional<Long> start =
                 around.before().map(ChangeFile::last).or(() -> around.after().map(it -> it.first() - 1));
         if (start.isEmpty()) {
@@ -78,7 +78,7 @@ public final class History {
                 .suspectBetween(start.get(), Long.MAX_VALUE)
                 .forEach(mark -> note(Provenance.describeSuspect(mark)));
         for (long after = start.get(); ; ) {
-            RecordedChanges.End end = changes.read(after, Long.MAX_VALUE, (change, at) -> {
+            ChangePortions.End end = changes.read(after, Long.MAX_VALUE, (change, at) -> {
                 if (!at.isBefore(since)) {
                     add(change, Optional.of(at));
                 }

@@ -104,8 +104,8 @@ record Past(PastKeys keys, String source) {
             if (!suspect.isEmpty()) {
                 throw new Unusable(Provenance.describeSuspect(suspect.get(0)));
             }
-            RecordedChanges.End end = new RecordedChanges(from.changes(), scratch)
-                    .read(after, revision, (change, at) -> keys.add(change));
+            ChangePortions.End end =
+                    new ChangePortions(from.changes(), scratch).read(after, revision, (change, at) -> keys.add(change));
             if (end.revision() < revision) {
                 throw new Unusable(end.obstacle().orElse("no later change is recorded")
                         + " (the last revision that it has before is " + end.revision() + ")");

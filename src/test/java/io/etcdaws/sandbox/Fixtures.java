@@ -2,8 +2,8 @@ package io.etcdaws.sandbox;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import io.etcdaws.view.Journal;
 import java.io.OutputStream;
@@ -23,7 +23,7 @@ final class Fixtures {
 
     static Reporter reporter() {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
-        return new Reporter(new Terminal(nowhere, true, true, Optional::empty), new Journal());
+        return new Reporter(new Display(nowhere, true, true, Optional::empty), new Journal());
     }
 
     /** The message with which an action fails. */

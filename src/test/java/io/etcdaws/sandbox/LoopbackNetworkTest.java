@@ -23,10 +23,10 @@ class LoopbackNetworkTest {
     void leavesOutANetworkOfWhichAnyAddressIsInUse() throws IOException {
         LoopbackNetwork free = LoopbackNetwork.take();
         free.release();
-        try (ServerSocket leftOver = LoopbackNetwork.listen(free.prefix() + ".200", Machine.PEER_PORT)) {
+        try (ServerSocket leftOver = LoopbackNetwork.listen(free.prefix() + ".200", SandboxMachine.PEER_PORT)) {
             LoopbackNetwork other = LoopbackNetwork.take();
             other.release();
-            assertEquals(Machine.PEER_PORT, leftOver.getLocalPort());
+            assertEquals(SandboxMachine.PEER_PORT, leftOver.getLocalPort());
             assertNotEquals(free.prefix(), other.prefix());
         }
     }

@@ -15,7 +15,7 @@ public final class PresentSandbox {
     public static List<String> commands() {
         List<String> words = Literals.in("sandbox", "[a-z?]+");
         Stream<String> verbs =
-                Stream.concat(Stream.of(SandboxCommand.Verb.values()).map(String::valueOf), words.stream());
+                Stream.concat(Stream.of(TypedCommand.Verb.values()).map(String::valueOf), words.stream());
         Stream<String> stories = Stream.of(Story.values()).map(story -> "story " + story);
         Stream<String> commands = Stream.concat(verbs.flatMap(PresentSandbox::forms), stories);
         return Stream.concat(commands.filter(PresentSandbox::isAccepted), nodeNames(words))
@@ -31,7 +31,7 @@ public final class PresentSandbox {
 
     private static boolean isAccepted(String line) {
         try {
-            return SandboxCommand.parse(line).isPresent();
+            return TypedCommand.parse(line).isPresent();
         } catch (SandboxException e) {
             return false;
         }

@@ -10,7 +10,7 @@ import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.view.Event;
 import java.util.List;
 import java.util.Optional;

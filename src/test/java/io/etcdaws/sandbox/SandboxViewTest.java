@@ -7,7 +7,7 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static io.etcdaws.sandbox.Fixtures.waiting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.View;
 import java.util.List;

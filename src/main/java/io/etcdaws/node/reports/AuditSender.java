@@ -31,7 +31,7 @@ public final class AuditSender {
     }
 
     /** Returns when every log group has answered. */
-    public void send(Journal.Line line) throws IOException, InterruptedException {
+    public void send(SystemdJournal.Line line) throws IOException, InterruptedException {
         for (String group : logGroups) {
             while (!tryToSend(group, line)) {
                 Thread.sleep(retryDelay.toMillis());
@@ -40,7 +40,7 @@ public final class AuditSender {
         cursorFile.replace(line.cursor() + "\n");
     }
 
-    private boolean tryToSend(String group, Journal.Line line) {
+    private boolean tryToSend(String group, SystemdJournal.Line line) {
         try {
             if (logs == null) {
                 logs = new CloudWatchLogs(aws); // This reads the instance metadata, which may fail, too.

@@ -13,7 +13,7 @@ record AutoScalingApi(Cloud cloud) {
     private static final String NAMESPACE = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
     private static final String MEMBER = "member";
 
-    String answer(Query query) {
+    String answer(QueryCall query) {
         String action = query.action();
         String result = element(action + "Result", result(query));
         return "<" + action + "Response xmlns=\"" + NAMESPACE + "\">" + result
@@ -26,7 +26,7 @@ record AutoScalingApi(Cloud cloud) {
                 + text("RequestId", UUID.randomUUID()) + "</ErrorResponse>";
     }
 
-    private String result(Query query) {
+    private String result(QueryCall query) {
         switch (query.action()) {
             case "DescribeAutoScalingGroups" -> {
                 List<String> names = query.texts("AutoScalingGroupNames.member");
@@ -76,12 +76,12 @@ record AutoScalingApi(Cloud cloud) {
         return result.equals("CONTINUE");
     }
 
-    private void setTag(Query tag) {
+    private void setTag(QueryCall tag) {
         checkGroup(tag.required("ResourceId"));
         cloud.tag(tag.required("Key"), tag.find("Value").orElse(""));
     }
 
-    private String hookName(Query query) {
+    private String hookName(QueryCall query) {
         checkGroup(query.required("AutoScalingGroupName"));
         return query.required("LifecycleHookName");
     }

@@ -20,7 +20,7 @@ record Ec2Api(Cloud cloud) {
             "network-interface.addresses.private-ip-address",
             instance -> instance.over() ? "" : instance.address());
 
-    String answer(Query query) {
+    String answer(QueryCall query) {
         if (!query.action().equals("DescribeInstances")) {
             throw new Refusal("InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
         }
@@ -35,7 +35,7 @@ record Ec2Api(Cloud cloud) {
                 "Response", element("Errors", element("Error", refusal.toXml())), text("RequestID", UUID.randomUUID()));
     }
 
-    private List<CloudInstance> found(Query query) {
+    private List<CloudInstance> found(QueryCall query) {
         List<String> ids = query.texts("InstanceId");
         return cloud.instances().stream()
                 .filter(instance -> ids.isEmpty() || ids.contains(instance.id()))
@@ -43,7 +43,7 @@ record Ec2Api(Cloud cloud) {
                 .toList();
     }
 
-    private static boolean passes(CloudInstance instance, Query filter) {
+    private static boolean passes(CloudInstance instance, QueryCall filter) {
         String name = filter.required("Name");
         Function<CloudInstance, String> value = FILTERS.get(name);
         if (value == null) {

@@ -147,10 +147,10 @@ public final class EmulatedAws {
         }
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
-                .thenCompose(body -> api(Query.parse(body.getData().utf8String())));
+                .thenCompose(body -> api(QueryCall.parse(body.getData().utf8String())));
     }
 
-    private CompletionStage<HttpResponse> api(Query query) {
+    private CompletionStage<HttpResponse> api(QueryCall query) {
         requests.merge(query.action(), 1L, Long::sum);
         Refusal throttled = isScaling(query)
                 ? new Refusal("Throttling", "Rate exceeded")
@@ -168,7 +168,7 @@ public final class EmulatedAws {
         };
     }
 
-    private static HttpResponse call(Query query, Cloud of) {
+    private static HttpResponse call(QueryCall query, Cloud of) {
         try {
             return xml(200, isScaling(query) ? new AutoScalingApi(of).answer(query) : new Ec2Api(of).answer(query));
         } catch (Refusal refusal) {
@@ -176,11 +176,11 @@ public final class EmulatedAws {
         }
     }
 
-    private static HttpResponse refuse(Query query, Refusal refusal) {
+    private static HttpResponse refuse(QueryCall query, Refusal refusal) {
         return xml(refusal.status(), isScaling(query) ? AutoScalingApi.error(refusal) : Ec2Api.error(refusal));
     }
 
-    private static boolean isScaling(Query query) {
+    private static boolean isScaling(QueryCall query) {
         return query.find("Version").orElse("").equals(AutoScalingApi.VERSION);
     }
 

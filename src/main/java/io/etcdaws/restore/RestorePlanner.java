@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Makes the plan of a new restore: finds the data, lets the rules choose, and tries it. Changes only its own workspace. */
-record Planner(
+record RestorePlanner(
         Site site, EtcdTool tool, RestoredData data, Workspace workspace, Policy policy, Restore.Request request) {
     RestorePlan.Begin plan(Observation seen) throws CommandFailed, IOException {
         Survey survey = new Survey(site, tool, data, workspace, seen);
@@ -45,7 +45,7 @@ record Planner(
         DataChoice choice = new DataChoice(wish, survey.known(), seen);
         Source source = request.isLatest() ? latest(choice, survey) : named(survey, seen);
         ReplayPlan replay = new ReplayPlan(choice, request);
-        Optional<RecordedChanges.After> changes = replayed.orElse(source).changes();
+        Optional<ReplaySources.After> changes = replayed.orElse(source).changes();
         if (changes.isEmpty() && request.until().revision().isPresent()) {
             refuse(choice.known().whyIncomplete().map(why -> "etcd-aws " + why + ". Nothing was changed"));
         }
@@ -192,7 +192,7 @@ record Planner(
                             choice.seen().self());
         } catch (IOException e) {
             Candidate snapshot =
-                    source.changes().map(RecordedChanges.After::snapshot).orElse(source.candidate());
+                    source.changes().map(ReplaySources.After::snapshot).orElse(source.candidate());
             String offer = request.location().isPresent()
                             && source.candidate().version().cluster().isPresent()
                     ? ". To restore the snapshot before it, add --at "

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** One watch, whose changes a thread of its own puts into batches. So etcd never waits for the store. */
-final class Recording implements Closeable {
+final class WatchReader implements Closeable {
     /** How long {@link #take} waits for the end of a revision. */
     private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);
 
@@ -45,7 +45,7 @@ final class Recording implements Closeable {
     private volatile long received;
     private volatile Optional<Exception> end = Optional.empty();
 
-    private Recording(
+    private WatchReader(
             Watch watch, ClusterId cluster, long after, Sightings sightings, Leases leases, Overflow.Limits limits)
             throws IOException {
         this.watch = watch;
@@ -59,7 +59,7 @@ final class Recording implements Closeable {
     }
 
     /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
-    static Recording start(
+    static WatchReader start(
             ChangeSource member, ClusterId cluster, long after, Sightings sightings, Recorder.Parts parts)
             throws IOException {
         Watch watch = member.watch(cluster, after);
@@ -70,8 +70,8 @@ final class Recording implements Closeable {
             watch.close();
             throw e;
         }
-        Recording recording =
-                new Recording(watch, cluster, after, sightings, new Leases(member, parts.monotonic()), parts.limits());
+        WatchReader recording = new WatchReader(
+                watch, cluster, after, sightings, new Leases(member, parts.monotonic()), parts.limits());
         recording.reader.setDaemon(true);
         recording.reader.start();
         return recording;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A simulated machine: a directory as its disk, with etcd-aws and etcd as its services. */
-final class Machine {
+final class SandboxMachine {
     static final int MANAGEMENT_PORT = 2378;
     static final int CLIENT_PORT = 2379;
     static final int PEER_PORT = 2380;
@@ -66,7 +66,7 @@ final class Machine {
      *
      * @param metadata the URL of the instance metadata
      */
-    Machine(Host host, CloudInstance instance, Path directory, String metadata) throws IOException {
+    SandboxMachine(Host host, CloudInstance instance, Path directory, String metadata) throws IOException {
         this.host = host;
         this.instance = instance;
         this.directory = Files.createDirectories(directory);

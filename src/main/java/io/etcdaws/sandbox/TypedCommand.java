@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A valid command of the user or of a script. */
-record SandboxCommand(Verb verb, String argument) {
-    static final SandboxCommand QUIT = new SandboxCommand(Verb.QUIT, "");
+record TypedCommand(Verb verb, String argument) {
+    static final TypedCommand QUIT = new TypedCommand(Verb.QUIT, "");
 
     private static final Map<String, String> ALIASES = Map.of("?", "help", "exit", "quit", "q", "quit");
 
@@ -85,7 +85,7 @@ record SandboxCommand(Verb verb, String argument) {
         }
     }
 
-    SandboxCommand {
+    TypedCommand {
         boolean oneWord = argument.matches("\\S+");
         switch (verb.argument) {
             case NONE -> require(argument.isEmpty(), verb + " does not accept '" + argument + "'");
@@ -102,7 +102,7 @@ record SandboxCommand(Verb verb, String argument) {
     }
 
     /** Empty for an empty line or a comment ({@code #}). */
-    static Optional<SandboxCommand> parse(String line) {
+    static Optional<TypedCommand> parse(String line) {
         String text = line.strip();
         if (text.isEmpty() || text.startsWith("#")) {
             return Optional.empty();
@@ -113,15 +113,15 @@ record SandboxCommand(Verb verb, String argument) {
                 .filter(each -> each.toString().equals(ALIASES.getOrDefault(name, name)))
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("unknown command '" + text + "'. Type help for a list"));
-        return Optional.of(new SandboxCommand(verb, parts.length > 1 ? parts[1] : ""));
+        return Optional.of(new TypedCommand(verb, parts.length > 1 ? parts[1] : ""));
     }
 
     /** An error names the line. A story becomes its commands. */
-    static List<SandboxCommand> parseScript(List<String> lines) {
-        List<SandboxCommand> commands = new ArrayList<>();
+    static List<TypedCommand> parseScript(List<String> lines) {
+        List<TypedCommand> commands = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                parse(lines.get(i)).map(SandboxCommand::expand).ifPresent(commands::addAll);
+                parse(lines.get(i)).map(TypedCommand::expand).ifPresent(commands::addAll);
             } catch (SandboxException e) {
                 throw new SandboxException("line " + (i + 1) + " of the script: " + e.getMessage());
             }
@@ -130,7 +130,7 @@ record SandboxCommand(Verb verb, String argument) {
     }
 
     /** The commands of a story, or else this one. */
-    List<SandboxCommand> expand() {
+    List<TypedCommand> expand() {
         return verb == Verb.STORY ? Story.named(argument).commands() : List.of(this);
     }
 

@@ -2,8 +2,8 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.SandboxCommand.Verb;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
+import io.etcdaws.sandbox.TypedCommand.Verb;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.view.Event.Topic;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Carries out commands. The help ends with the greeting. */
-record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Reporter reporter, String greeting) {
+record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Reporter reporter, String greeting) {
     private static final int LOG_LINES = 12;
 
     /** Ends when etcd refuses a write. */
@@ -37,13 +37,13 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
      * @throws SandboxException if it is not possible now
      * @throws Refusal if AWS refuses
      */
-    void carryOut(SandboxCommand command, SandboxState state) {
+    void carryOut(TypedCommand command, SandboxState state) {
         switch (command.verb()) {
-            case KILL -> onMachines(command, state, Machine::killEtcd);
-            case HANG -> onMachines(command, state, Machine::hang);
-            case RESUME -> onMachines(command, state, Machine::resume);
-            case WIPE -> onMachines(command, state, Machine::wipe);
-            case DAMAGE -> onMachines(command, state, Machine::damage);
+            case KILL -> onMachines(command, state, SandboxMachine::killEtcd);
+            case HANG -> onMachines(command, state, SandboxMachine::hang);
+            case RESUME -> onMachines(command, state, SandboxMachine::resume);
+            case WIPE -> onMachines(command, state, SandboxMachine::wipe);
+            case DAMAGE -> onMachines(command, state, SandboxMachine::damage);
             case CUT -> onNodes(command, state, network::isolate);
             case HEAL -> onNodes(command, state, network::heal);
             case TERMINATE -> onNodes(command, state, cloud::retire);
@@ -55,7 +55,7 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             case COMPACT -> onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
             case LOG -> onMachines(command, state, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
             case ADD -> setCapacity(cloud.desired() + 1);
-            case CAPACITY -> setCapacity(SandboxCommand.number(command.argument()));
+            case CAPACITY -> setCapacity(TypedCommand.number(command.argument()));
             case REFRESH -> refresh();
             case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), this::showOutput));
             case HISTORY ->
@@ -66,17 +66,17 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
             case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), this::showOutput));
             case SAY -> reporter.explain(command.argument());
             case SHOW -> reporter.print("the state as text", Screen.state(state));
-            case HELP -> reporter.print("the commands", SandboxCommand.help("Running: " + greeting + "."));
+            case HELP -> reporter.print("the commands", TypedCommand.help("Running: " + greeting + "."));
             case WAIT -> throw new SandboxException("this command only works in scripts");
             case STORY, QUIT -> {} // the queue and the loop handle them
         }
     }
 
-    private void onMachines(SandboxCommand command, SandboxState state, Consumer<Machine> action) {
+    private void onMachines(TypedCommand command, SandboxState state, Consumer<SandboxMachine> action) {
         onNodes(command, state, id -> machines.with(id, action));
     }
 
-    private void onNodes(SandboxCommand command, SandboxState state, Consumer<String> byInstanceId) {
+    private void onNodes(TypedCommand command, SandboxState state, Consumer<String> byInstanceId) {
         List<NodeState> nodes = state.find(command.argument());
         require(!nodes.isEmpty(), "there is no node '" + command.argument() + "' in the group");
         nodes.forEach(node -> check(command.verb(), node));
@@ -125,7 +125,7 @@ record CommandRunner(Cloud cloud, Machines machines, SandboxNetwork network, Rep
         cloud.refresh();
     }
 
-    private void onLeader(SandboxCommand command, SandboxState state, Consumer<Machine> action) {
+    private void onLeader(TypedCommand command, SandboxState state, Consumer<SandboxMachine> action) {
         List<NodeState> leader = state.find("leader");
         require(!leader.isEmpty(), "no etcd leads a cluster now");
         reporter.echo(command.verb() + " " + command.argument());

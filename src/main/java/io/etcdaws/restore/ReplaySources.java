@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Adds the changes that a group has recorded to its snapshots, up to the moment that the operator asks for. */
-record RecordedChanges(Site site, Workspace workspace, Snapshots snapshots, List<Source> stored, Moment until) {
+record ReplaySources(Site site, Workspace workspace, Snapshots snapshots, List<Source> stored, Moment until) {
     /** The changes after a snapshot, and where they are from. */
-    record After(Candidate snapshot, FetchedChanges fetched, RecordedChanges from) {
+    record After(Candidate snapshot, FetchedChanges fetched, ReplaySources from) {
         List<ChangeFile> suspect() throws IOException {
             return from.snapshots().changesOf(fetched.cluster()).suspectBetween(fetched.after(), fetched.revision());
         }

@@ -14,20 +14,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class TerminalTest {
+class DisplayTest {
     private static final List<String> LONG =
             IntStream.range(0, 25).mapToObj(number -> "help " + number + ".").toList();
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-    private Terminal.Size size = new Terminal.Size(20, 60);
-    private final Terminal live = new Terminal(out, true, true, () -> Optional.of(size));
+    private Display.Size size = new Display.Size(20, 60);
+    private final Display live = new Display(out, true, true, () -> Optional.of(size));
 
     @Test
     void detectsClosedOutput() {
         PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
         closed.close();
-        Terminal nowhere = new Terminal(closed, false, true, Optional::empty);
+        Display nowhere = new Display(closed, false, true, Optional::empty);
         nowhere.remark("unseen");
         assertTrue(nowhere.isGone());
         assertFalse(live.isGone());
@@ -46,7 +46,7 @@ class TerminalTest {
     @Test
     void movesTheLineToTypeInWithTheSize() {
         draw();
-        size = new Terminal.Size(12, 60);
+        size = new Display.Size(12, 60);
         String drawn = draw();
         assertEquals(10, drawn.split("\r\n", -1).length - 1);
         assertTrue(drawn.endsWith("> "), drawn);
@@ -78,7 +78,7 @@ class TerminalTest {
 
     @Test
     void putsALongAnswerIntoTheTimelineOfAScript() {
-        Terminal watched = new Terminal(out, true, false, () -> Optional.of(size));
+        Display watched = new Display(out, true, false, () -> Optional.of(size));
         watched.print(LONG);
         watched.draw(converged());
         String drawn = bytes.toString(StandardCharsets.UTF_8);
@@ -87,7 +87,7 @@ class TerminalTest {
 
     @Test
     void printsLinesIfNothingCanBeDrawn() {
-        Terminal file = new Terminal(out, false, true, Optional::empty);
+        Display file = new Display(out, false, true, Optional::empty);
         file.print("node 1 is launched");
         file.remark("that is for scripts");
         file.print(List.of("help 0."));

@@ -6,8 +6,8 @@ import static io.etcdaws.sandbox.Fixtures.silent;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.sandbox.Machine.EtcdState;
-import io.etcdaws.sandbox.SandboxCommand.Verb;
+import io.etcdaws.sandbox.SandboxMachine.EtcdState;
+import io.etcdaws.sandbox.TypedCommand.Verb;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class CommandRunnerTest {
+class TypedCommandRunnerTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"RESUME", "HEAL"})
     void doesMostThingsToANodeThatRuns(Verb verb) {
-        assertDoesNotThrow(() -> CommandRunner.check(verb, node(1, true)));
+        assertDoesNotThrow(() -> TypedCommandRunner.check(verb, node(1, true)));
     }
 
     @ParameterizedTest
@@ -34,12 +34,13 @@ class CommandRunnerTest {
             """)
     void refusesCommandsWithoutAnEffect(Verb verb, @Nullable EtcdState etcd, String message) {
         assertEquals(
-                message, failure(() -> CommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
+                message,
+                failure(() -> TypedCommandRunner.check(verb, silent(1, "InService", Optional.ofNullable(etcd)))));
     }
 
     @Test
     void resumesAnEtcdThatHangs() {
         assertDoesNotThrow(
-                () -> CommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
+                () -> TypedCommandRunner.check(Verb.RESUME, silent(1, "InService", Optional.of(EtcdState.HANGS))));
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Reads recorded changes a portion at a time, so that a day of them does not fill the disk. */
-record RecordedChanges(ChangeFiles files, Scratch scratch) {
+record ChangePortions(ChangeFiles files, Scratch scratch) {
     private static final long PORTION_REVISIONS = 20_000;
 
     interface Listener {

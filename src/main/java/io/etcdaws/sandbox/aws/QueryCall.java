@@ -7,9 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A call in the query protocol of AWS. */
-record Query(Map<String, String> parameters) {
-    static Query parse(String form) {
-        return new Query(org.apache.pekko.http.javadsl.model.Query.create(form).toMap());
+record QueryCall(Map<String, String> parameters) {
+    static QueryCall parse(String form) {
+        return new QueryCall(
+                org.apache.pekko.http.javadsl.model.Query.create(form).toMap());
     }
 
     String action() {
@@ -33,11 +34,11 @@ record Query(Map<String, String> parameters) {
     }
 
     /** Reads {@code prefix.1.…}, {@code prefix.2.…} and so on. */
-    List<Query> structures(String prefix) {
+    List<QueryCall> structures(String prefix) {
         return numbered(prefix)
                 .map(name -> fields(name + "."))
                 .takeWhile(fields -> !fields.isEmpty())
-                .map(Query::new)
+                .map(QueryCall::new)
                 .toList();
     }
 

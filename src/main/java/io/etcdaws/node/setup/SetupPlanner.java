@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Makes all checks of {@code setup}, and its plan. Writes only to the host's private directory. */
-public record Planner(Host host, SetupOptions options) {
+public record SetupPlanner(Host host, SetupOptions options) {
     private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 

@@ -14,7 +14,7 @@ import java.util.Scanner;
 import java.util.function.Supplier;
 
 /** Shows the sandbox: redraws a terminal, or prints new lines elsewhere. */
-final class Terminal {
+final class Display {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
     private static final String ESCAPE = "\u001b";
     private static final String OTHER_SCREEN = ESCAPE + "[?1049h";
@@ -59,16 +59,16 @@ final class Terminal {
      * @param typedIn whether somebody may type
      * @param measure reads the current size
      */
-    Terminal(PrintStream out, boolean live, boolean typedIn, Supplier<Optional<Size>> measure) {
+    Display(PrintStream out, boolean live, boolean typedIn, Supplier<Optional<Size>> measure) {
         this.out = out;
         this.live = live;
         this.typedIn = typedIn;
         this.measure = measure;
     }
 
-    static Terminal of(PrintStream out, boolean typedIn) {
+    static Display of(PrintStream out, boolean typedIn) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        return new Terminal(out, !dumb && isTerminal(), typedIn, Terminal::askStty);
+        return new Display(out, !dumb && isTerminal(), typedIn, Display::askStty);
     }
 
     private static boolean isTerminal() {

@@ -4,7 +4,7 @@ import static io.etcdaws.sandbox.Fixtures.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.sandbox.SandboxCommand.Verb;
+import io.etcdaws.sandbox.TypedCommand.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +15,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class SandboxCommandTest {
+class TypedCommandTest {
     @ParameterizedTest
     @EnumSource(from = "KILL", to = "LOG")
     void parsesAndExplainsEachActionOnANode(Verb verb) {
-        assertEquals(Optional.of(new SandboxCommand(verb, "leader")), SandboxCommand.parse("  " + verb + "   leader "));
-        assertTrue(SandboxCommand.help("").stream().anyMatch(line -> line.startsWith(verb + " NODE")));
+        assertEquals(Optional.of(new TypedCommand(verb, "leader")), TypedCommand.parse("  " + verb + "   leader "));
+        assertTrue(TypedCommand.help("").stream().anyMatch(line -> line.startsWith(verb + " NODE")));
     }
 
     @Test
     void readsTheOthers() {
-        assertEquals(Optional.of(new SandboxCommand(Verb.ADD, "")), SandboxCommand.parse("add"));
-        assertEquals(Optional.of(new SandboxCommand(Verb.CAPACITY, "5")), SandboxCommand.parse("capacity 5"));
-        assertEquals(Optional.of(new SandboxCommand(Verb.REFRESH, "")), SandboxCommand.parse("REFRESH"));
-        assertEquals(Optional.of(new SandboxCommand(Verb.SAY, "now it goes")), SandboxCommand.parse("say now it goes"));
-        assertEquals(Optional.of(SandboxCommand.QUIT), SandboxCommand.parse("quit"));
-        assertEquals(Optional.empty(), SandboxCommand.parse("  # a remark"));
-        assertEquals(Optional.empty(), SandboxCommand.parse(""));
+        assertEquals(Optional.of(new TypedCommand(Verb.ADD, "")), TypedCommand.parse("add"));
+        assertEquals(Optional.of(new TypedCommand(Verb.CAPACITY, "5")), TypedCommand.parse("capacity 5"));
+        assertEquals(Optional.of(new TypedCommand(Verb.REFRESH, "")), TypedCommand.parse("REFRESH"));
+        assertEquals(Optional.of(new TypedCommand(Verb.SAY, "now it goes")), TypedCommand.parse("say now it goes"));
+        assertEquals(Optional.of(TypedCommand.QUIT), TypedCommand.parse("quit"));
+        assertEquals(Optional.empty(), TypedCommand.parse("  # a remark"));
+        assertEquals(Optional.empty(), TypedCommand.parse(""));
     }
 
     @Test
@@ -56,15 +56,15 @@ class SandboxCommandTest {
             wait for it         | wait requires a time such as 5s, 'converged' or 'voters 3'; the last two accept a limit
             """)
     void explainsInvalidCommands(String line, String message) {
-        assertEquals(message, failure(() -> SandboxCommand.parse(line)));
+        assertEquals(message, failure(() -> TypedCommand.parse(line)));
         List<String> script = List.of("# a remark", "wait converged", line);
-        assertEquals("line 3 of the script: " + message, failure(() -> SandboxCommand.parseScript(script)));
+        assertEquals("line 3 of the script: " + message, failure(() -> TypedCommand.parseScript(script)));
     }
 
     @Test
     void acceptsStoriesInScripts() {
-        List<SandboxCommand> commands = new ArrayList<>(Story.POWER.commands());
-        commands.add(new SandboxCommand(Verb.SHOW, ""));
-        assertEquals(commands, SandboxCommand.parseScript(List.of("story power", "show")));
+        List<TypedCommand> commands = new ArrayList<>(Story.POWER.commands());
+        commands.add(new TypedCommand(Verb.SHOW, ""));
+        assertEquals(commands, TypedCommand.parseScript(List.of("story power", "show")));
     }
 }

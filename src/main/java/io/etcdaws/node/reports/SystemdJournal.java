@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the audit lines of etcd-aws and etcd from systemd's journal, oldest first. */
-public final class Journal implements Closeable {
+public final class SystemdJournal implements Closeable {
     /** journalctl's exit code for a failure, and also if no line matches. */
     private static final int NOTHING_FOUND = 1;
 
@@ -29,14 +29,14 @@ public final class Journal implements Closeable {
     /** The cursor is the line's position in the journal. */
     public record Line(String cursor, Instant time, String message) {}
 
-    private Journal(Process journalctl, boolean follows) {
+    private SystemdJournal(Process journalctl, boolean follows) {
         this.journalctl = journalctl;
         this.output = journalctl.inputReader(StandardCharsets.UTF_8);
         this.follows = follows;
     }
 
     /** Starts after the cursor, or at the beginning. If it follows, it waits for new lines instead of ending. */
-    public static Journal open(Map<String, String> environment, Optional<String> cursor, boolean follows)
+    public static SystemdJournal open(Map<String, String> environment, Optional<String> cursor, boolean follows)
             throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 "--unit=etcd-aws",
@@ -51,7 +51,7 @@ public final class Journal implements Closeable {
             arguments.add("--follow");
         }
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
-        return new Journal(
+        return new SystemdJournal(
                 Tools.command(environment, "journalctl", arguments)
                         .redirectErrorStream(true)
                         .start(),
