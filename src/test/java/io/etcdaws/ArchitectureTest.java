@@ -36,14 +36,17 @@ class ArchitectureTest {
             classes().that().resideInAnyPackage(PURE).should(new Purity());
 
     /** Every package but the sandbox's may use these. */
-    private static final List<String> FOR_ALL = List.of("model", "rules", "files");
+    private static final List<String> FOR_ALL = List.of("model", "rules", "files", "os");
 
     /** The other packages that a package may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             entry("reconcile", List.of("aws", "etcd", "peersfile", "datadir")),
+            entry("maintenance", List.of("etcd")),
             entry("snapshot", List.of("aws", "etcd")),
             entry("changes", List.of("etcd", "snapshot")),
-            entry("restore", List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes")),
+            entry(
+                    "restore",
+                    List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes", "maintenance")),
             entry("undo", List.of("etcd", "reconcile", "snapshot", "changes")),
             entry("management", List.of("etcd", "reconcile", "view")),
             entry("sandbox", List.of("view")),

@@ -1,6 +1,6 @@
 package io.etcdaws.assembly;
 
-import io.etcdaws.etcd.OwnDisk;
+import io.etcdaws.maintenance.OwnDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.etcdaws.assembly;
 
 import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.ChangeOutcome;
-import io.etcdaws.etcd.Comparer;
-import io.etcdaws.etcd.ComparisonKeeper;
-import io.etcdaws.etcd.DiskKeeper;
-import io.etcdaws.etcd.DiskSpace;
 import io.etcdaws.etcd.HttpEtcdClient;
-import io.etcdaws.etcd.LeadershipKeeper;
 import io.etcdaws.files.FileErrors;
+import io.etcdaws.maintenance.Comparer;
+import io.etcdaws.maintenance.ComparisonKeeper;
+import io.etcdaws.maintenance.DiskKeeper;
+import io.etcdaws.maintenance.DiskSpace;
+import io.etcdaws.maintenance.LeadershipKeeper;
 import io.etcdaws.management.Status;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;

@@ -25,7 +25,7 @@ public interface ChangeSource {
     long usersVersion(OptionalLong last);
 
     /** Does not block. See {@link HttpEtcdClient#hash}. */
-    CompletionStage<HttpEtcdClient.KeysHash> hash(long revision);
+    CompletionStage<KeysHash> hash(long revision);
 
     /** Begins to read a snapshot. */
     MemberSnapshot snapshot();

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.etcdaws.etcd.EtcdException.Kind;
 import io.etcdaws.etcd.EtcdSettings.ApiChoice;
 import io.etcdaws.etcd.MembersApi.Dialect;
-import io.etcdaws.etcd.MembersApi.Status;
 import io.etcdaws.model.PeerState.Api;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** A member's client port. Finds out which API it supports. */
 record ClientPort(Conversation conversation, String baseUrl, ApiChoice choice) {
     /** A supported API, and what the member reports through it. */
-    record Found(MembersApi api, Status status) {}
+    record Found(MembersApi api, MemberStatus status) {}
 
     CompletionStage<VersionReply> version() {
         return conversation.get(baseUrl, "/version", VersionReply::of);

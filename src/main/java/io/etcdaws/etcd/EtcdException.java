@@ -1,5 +1,6 @@
 package io.etcdaws.etcd;
 
+import io.etcdaws.os.Threads;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -67,13 +68,13 @@ public final class EtcdException extends RuntimeException {
         return kind;
     }
 
-    String detail() {
+    public String detail() {
         return String.valueOf(getMessage());
     }
 
     public static <T> T await(CompletionStage<T> call) {
         try {
-            return call.toCompletableFuture().join();
+            return Threads.await(call);
         } catch (CompletionException e) {
             throw of(e);
         }

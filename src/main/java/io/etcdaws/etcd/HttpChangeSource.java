@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implements ChangeSource {
     @Override
     public Position position() {
-        MembersApi.Status status = EtcdException.await(client.read(member, V3Api::status));
+        MemberStatus status = EtcdException.await(client.read(member, V3Api::status));
         return new Position(status.cluster(), status.revision());
     }
 
@@ -35,8 +35,9 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
     }
 
     @Override
-    public CompletionStage<HttpEtcdClient.KeysHash> hash(long revision) {
-        return client.preload(member, HttpEtcdClient.LONGEST_CALL).thenCompose(loaded -> client.hash(member, revision));
+    public CompletionStage<KeysHash> hash(long revision) {
+        return client.preload(member, MaintenanceClient.LONGEST_CALL)
+                .thenCompose(loaded -> client.hash(member, revision));
     }
 
     @Override

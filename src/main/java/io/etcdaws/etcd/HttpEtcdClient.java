@@ -27,10 +27,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * <p>Read requests reuse connections; changes use new ones.
  */
-public final class HttpEtcdClient implements EtcdClient {
+public final class HttpEtcdClient implements MaintenanceClient {
     private static final int MOST_DIALECTS = 200;
     private static final Duration SILENCE_OF_A_SNAPSHOT = Duration.ofMinutes(1);
-    static final Duration LONGEST_CALL = Duration.ofMinutes(5);
 
     private static final long SMALL_DATABASE_BYTES = 16_000_000;
 
@@ -111,7 +110,8 @@ public final class HttpEtcdClient implements EtcdClient {
         return lock(via, holder, lockLasts());
     }
 
-    CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
+    @Override
+    public CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
         return call(via, api -> api.lock(holder, timeToLive));
     }
 
@@ -125,13 +125,13 @@ public final class HttpEtcdClient implements EtcdClient {
         });
     }
 
-    /** Starts to stream a snapshot of a member's data. The member needs no quorum for that. */
+    @Override
     public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
         // The revision is read first, so that the snapshot holds at least what it says.
         return call(via, api -> v3(api, via).status().thenCompose(status -> snapshot(v3(api, via), status)));
     }
 
-    private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MembersApi.Status status) {
+    private static CompletionStage<MemberSnapshot> snapshot(V3Api api, MemberStatus status) {
         GrpcCall call = new GrpcCall(
                 api.conversation().connections(), api.baseUrl(), "Maintenance/Snapshot", SILENCE_OF_A_SNAPSHOT);
         String version = api.dialect().version().text();
@@ -147,25 +147,8 @@ public final class HttpEtcdClient implements EtcdClient {
                         new SnapshotStream(data))));
     }
 
-    /**
-     * The hash of a member's keys.
-     *
-     * @param revision the member's present revision
-     * @param compacted the revision up to which its history was deleted, which changes the hash
-     * @param hash of everything up to the revision that was asked for
-     */
-    public record KeysHash(long revision, long compacted, long hash) {
-        /** Whether both would be equal if the keys were. */
-        public boolean isComparableTo(KeysHash other) {
-            return compacted == other.compacted;
-        }
-    }
-
-    /**
-     * Makes a member read its database into memory, unless that is small. It applies no writes while it computes a {@link #hash}, which
-     * takes fifty times as long if it must read from its disk. This never fails, because a hash works without it.
-     */
-    CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+    @Override
+    public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
         return read(of, V3Api::status)
                 .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
                         ? CompletableFuture.<Void>completedFuture(null)
@@ -173,47 +156,47 @@ public final class HttpEtcdClient implements EtcdClient {
                 .exceptionally(failure -> null);
     }
 
-    /** Makes a member hash its keys up to a revision. That delays its writes; see {@link #preload}. */
-    public CompletionStage<KeysHash> hash(Endpoint via, long revision) {
-        return hash(via, revision, LONGEST_CALL);
-    }
-
-    CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+    @Override
+    public CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
         return ask(deadline, conversation -> peerPort(conversation, via).hash(revision));
     }
 
-    CompletionStage<MembersApi.Status> status(Endpoint of) {
+    @Override
+    public CompletionStage<MemberStatus> status(Endpoint of) {
         return call(of, api -> v3(api, of).status());
     }
 
-    /** The keys that begin with a prefix, as this member has them. */
-    CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+    @Override
+    public CompletionStage<List<String>> keys(Endpoint via, String prefix) {
         return call(via, api -> v3(api, via).keys(prefix));
     }
 
-    CompletionStage<Void> put(Endpoint via, String key, String value) {
+    @Override
+    public CompletionStage<Void> put(Endpoint via, String key, String value) {
         return call(via, api -> v3(api, via).put(key, value));
     }
 
-    CompletionStage<Void> delete(Endpoint via, String key) {
+    @Override
+    public CompletionStage<Void> delete(Endpoint via, String key) {
         return call(via, api -> v3(api, via).delete(key));
     }
 
-    /** The members that etcd's alarms CORRUPT name. */
-    CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+    @Override
+    public CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
         return call(via, api -> v3(api, via).corruptMembers());
     }
 
-    CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+    @Override
+    public CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
         return call(via, api -> v3(api, via).endCorrupt(members));
     }
 
-    /** Makes a member shrink its database file. It does not answer anything else until that is done. */
+    @Override
     public CompletionStage<Void> defragment(Endpoint via) {
         return call(via, LONGEST_CALL, api -> v3(api, via).defragment());
     }
 
-    /** Clears the alarm that makes etcd refuse writes. */
+    @Override
     public CompletionStage<Void> endNoSpace(Endpoint via) {
         return call(via, api -> v3(api, via).endNoSpace());
     }
@@ -223,6 +206,7 @@ public final class HttpEtcdClient implements EtcdClient {
         return call(via, api -> v3(api, via).endAlarmsOfOthers(own));
     }
 
+    @Override
     public CompletionStage<MemberMetrics> metrics(Endpoint of) {
         return ask(settings.changeTimeout(), it -> it.get(settings.httpUrlOf(of), "/metrics", MemberMetrics::of));
     }
@@ -230,6 +214,11 @@ public final class HttpEtcdClient implements EtcdClient {
     @Override
     public CompletionStage<Long> received(Endpoint by, MemberId from) {
         return metrics(by).thenApply(metrics -> metrics.receivedFrom(from));
+    }
+
+    @Override
+    public ChangeSource changesOf(Endpoint member) {
+        return new HttpChangeSource(this, member);
     }
 
     /** A call of the v3 API that changes nothing, and so reuses a connection. */

@@ -80,7 +80,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
                 .findFirst();
     }
 
-    Optional<LogWrites> logWrites() {
+    public Optional<LogWrites> logWrites() {
         Double fast = values.get(WRITES + "0.128\"}");
         Double all = values.get(WRITES + "+Inf\"}");
         return fast == null || all == null

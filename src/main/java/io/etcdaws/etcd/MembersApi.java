@@ -4,15 +4,12 @@ import io.etcdaws.etcd.EtcdClient.Lock;
 import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.model.ClusterId;
-import io.etcdaws.model.Database;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.PeerState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,29 +23,9 @@ interface MembersApi extends MembershipChange.Visitor<CompletionStage<List<Membe
         }
     }
 
-    /** What a member reports about itself. Raft term, applied raft index and revision are 0 if unknown. */
-    record Status(
-            ClusterId cluster,
-            MemberId self,
-            Optional<MemberId> leader,
-            boolean learner,
-            long term,
-            long index,
-            long revision,
-            Database database,
-            String version) {
-        boolean confirms(PeerState.Serving before) {
-            return cluster.equals(before.cluster())
-                    && self.equals(before.self())
-                    && leader.equals(before.leader())
-                    && term == before.term()
-                    && version.equals(before.version());
-        }
-    }
-
     Dialect dialect();
 
-    CompletionStage<Status> status();
+    CompletionStage<MemberStatus> status();
 
     CompletionStage<MemberList> members(boolean quorumRead);
 

@@ -11,24 +11,24 @@ import java.util.function.Supplier;
 public final class MembershipLock implements AutoCloseable {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
 
-    private final HttpEtcdClient client;
+    private final MaintenanceClient client;
     private final Endpoint via;
     private final Supplier<Duration> age = ElapsedTime.OF_MACHINE.start();
     private final Optional<LockAttempt> attempt;
 
-    private MembershipLock(HttpEtcdClient client, Endpoint via, String holder, boolean neededIfFull) {
+    private MembershipLock(MaintenanceClient client, Endpoint via, String holder, boolean neededIfFull) {
         this.client = client;
         this.via = via;
         this.attempt = attempt(holder, neededIfFull);
     }
 
     /** Other nodes that want the lock see the holder. */
-    public static MembershipLock tryOnce(HttpEtcdClient client, Endpoint via, String holder) {
+    public static MembershipLock tryOnce(MaintenanceClient client, Endpoint via, String holder) {
         return new MembershipLock(client, via, holder, true);
     }
 
     /** Continues without the lock if the database is full, because no node can take it then. */
-    static MembershipLock unlessFull(HttpEtcdClient client, Endpoint via, String holder) {
+    public static MembershipLock unlessFull(MaintenanceClient client, Endpoint via, String holder) {
         return new MembershipLock(client, via, holder, false);
     }
 
@@ -47,7 +47,7 @@ public final class MembershipLock implements AutoCloseable {
         return attempt.filter(it -> !isHeld()).map(LockAttempt::holder);
     }
 
-    boolean isHeld() {
+    public boolean isHeld() {
         return attempt.flatMap(LockAttempt::taken).isPresent();
     }
 

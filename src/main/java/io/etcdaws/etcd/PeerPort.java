@@ -3,7 +3,6 @@ package io.etcdaws.etcd;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.gson.JsonParser;
-import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.etcdaws.etcd.ClientPort.Found;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.etcd.MembersApi.Status;
 import io.etcdaws.etcd.PeerPort.ClusterInfo;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.PeerState;
@@ -82,7 +81,7 @@ record PeerProbe(Conversation conversation, ClientPort clientPort, PeerPort peer
     }
 
     private static Serving serving(Found found, List<Member> members, boolean healthy) {
-        Status status = found.status();
+        MemberStatus status = found.status();
         return new Serving(
                 status.cluster(),
                 status.self(),

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Continues after a call to etcd that may fail. */
-final class Stages {
+public final class Stages {
     private Stages() {}
 
     /** Runs exactly one of both functions: a failure of {@code answered} does not reach {@code failed}. */
@@ -18,7 +18,7 @@ final class Stages {
     }
 
     /** Empty if the call fails. */
-    static <T> CompletionStage<Optional<T>> optional(CompletionStage<T> call) {
+    public static <T> CompletionStage<Optional<T>> optional(CompletionStage<T> call) {
         return call.handle((answer, failure) -> failure == null ? Optional.of(answer) : Optional.empty());
     }
 }

@@ -37,7 +37,7 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
     private static final int INTERNAL_SERVER_ERROR = 500;
 
     @Override
-    public CompletionStage<Status> status() {
+    public CompletionStage<MemberStatus> status() {
         // The member list shows whether the v2 API is available.
         return succeed(HttpRequest.GET(MEMBERS)).thenCompose(members -> {
             ClusterId cluster = members.read(HttpReply::cluster);
@@ -45,9 +45,9 @@ record V2Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
         });
     }
 
-    private Status statusOf(ClusterId cluster, MemberId self, Optional<MemberId> leader) {
+    private MemberStatus statusOf(ClusterId cluster, MemberId self, Optional<MemberId> leader) {
         String version = dialect.version().text();
-        return new Status(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN, version);
+        return new MemberStatus(cluster, self, leader, false, 0, 0, 0, Database.UNKNOWN, version);
     }
 
     private CompletionStage<MemberId> self() {

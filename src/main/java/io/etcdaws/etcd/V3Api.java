@@ -9,7 +9,6 @@ import io.etcdaws.etcd.EtcdClient.Lock;
 import io.etcdaws.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.etcd.EtcdClient.MemberList;
 import io.etcdaws.etcd.EtcdException.Kind;
-import io.etcdaws.management.Status;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Database;
 import io.etcdaws.model.Member;
@@ -59,17 +58,17 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
 
     /** The member answers this without a quorum. */
     @Override
-    public CompletionStage<Status> status() {
+    public CompletionStage<MemberStatus> status() {
         return call("/maintenance/status", new EtcdJson()).thenApply(reply -> reply.readJson(V3Api::statusOf));
     }
 
-    private static Status statusOf(EtcdJson answer) {
+    private static MemberStatus statusOf(EtcdJson answer) {
         EtcdJson header = answer.object("header");
         long leader = answer.unsigned("leader");
         long applied = answer.unsigned("raftAppliedIndex");
         boolean noSpace = answer.texts("errors").anyMatch(error -> error.contains(NO_SPACE));
         boolean corrupt = answer.texts("errors").anyMatch(error -> error.contains(CORRUPT));
-        return new Status(
+        return new MemberStatus(
                 ClusterId.parseDecimal(header.text("cluster_id")),
                 MemberId.parseDecimal(header.text("member_id")),
                 leader == 0 ? Optional.empty() : Optional.of(new MemberId(leader)),

@@ -1,8 +1,8 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
+import io.etcdaws.etcd.KeysHash;
+import io.etcdaws.maintenance.Comparer;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;

@@ -5,6 +5,7 @@ import io.etcdaws.changes.RecordedHash;
 import io.etcdaws.changes.ReplayLog;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpEtcdClient;
+import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.rules.backup.ReplayProof;
@@ -103,7 +104,7 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
     }
 
     private ReplayProof compare(Endpoint etcd, RecordedHash recorded) {
-        HttpEtcdClient.KeysHash replayed = EtcdException.await(client.hash(etcd, recorded.revision()));
+        KeysHash replayed = EtcdException.await(client.hash(etcd, recorded.revision()));
         if (replayed.compacted() != recorded.compacted()) {
             return ReplayProof.NONE;
         }

@@ -1,8 +1,8 @@
 package io.etcdaws.restore;
 
-import io.etcdaws.etcd.Comparer;
 import io.etcdaws.etcd.HttpEtcdClient;
-import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
+import io.etcdaws.etcd.KeysHash;
+import io.etcdaws.maintenance.Comparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.snapshot.Drill.Skipped;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.ScriptedServer.Answer;
 import io.etcdaws.assembly.DatabaseDirectory;
+import io.etcdaws.maintenance.Defragmenter;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;

@@ -100,7 +100,7 @@ public final class FakeChangeSource implements ChangeSource {
     }
 
     @Override
-    public CompletionStage<HttpEtcdClient.KeysHash> hash(long upTo) {
+    public CompletionStage<KeysHash> hash(long upTo) {
         return CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
     }
 

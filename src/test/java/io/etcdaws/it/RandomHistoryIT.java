@@ -11,6 +11,7 @@ import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.KeyChange;
+import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.Address;
@@ -164,7 +165,7 @@ class RandomHistoryIT extends WholeProgramTest {
     private void remember(KeyClient etcd) {
         JsonObject all = etcd.all();
         long revision = KeyClient.revisionIn(all);
-        HttpEtcdClient.KeysHash hash = EtcdException.await(client.hash(endpoint(etcd.node()), revision));
+        KeysHash hash = EtcdException.await(client.hash(endpoint(etcd.node()), revision));
         states.add(
                 new State(revision, KeyClient.keysIn(all), new RecordedHash(revision, hash.compacted(), hash.hash())));
     }

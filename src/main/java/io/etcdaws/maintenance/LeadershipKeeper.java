@@ -1,5 +1,9 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.etcd.MemberMetrics;
+import io.etcdaws.etcd.Stages;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Endpoint;
@@ -47,7 +51,7 @@ public final class LeadershipKeeper extends AbstractBehavior<LeadershipKeeper.Co
      * @param period the shortest time between two readings
      */
     public record Parts(
-            HttpEtcdClient client,
+            MaintenanceClient client,
             Function<Address, Endpoint> endpoints,
             Duration period,
             Interventions interventions) {}

@@ -1,6 +1,9 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
-import io.etcdaws.etcd.HttpEtcdClient.KeysHash;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.KeysHash;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.etcd.MemberStatus;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Endpoint;
@@ -8,6 +11,7 @@ import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.comparison.Comparison.Reading;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
@@ -17,14 +21,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
  * Reads the hashes for a {@link Comparison}, from the peer ports, which need no login and no quorum. It asks one member after the other,
  * so that clients always find one that does not hash. Blocks.
  */
-public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoints) {
+public record Comparer(MaintenanceClient client, Function<Address, Endpoint> endpoints) {
     /** etcd's name for the present revision. */
     private static final long PRESENT = 0;
 
@@ -48,7 +51,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
     public KeysHash hashAt(Endpoint of, long revision) {
         KeysHash hash;
         try {
-            hash = awaitHash(of, revision, HttpEtcdClient.LONGEST_CALL);
+            hash = awaitHash(of, revision, MaintenanceClient.LONGEST_CALL);
         } catch (EtcdException e) {
             if (!isCompacted(e)) {
                 throw e;
@@ -79,7 +82,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
                 if (waits == WAITS_FOR_REVISION || !e.detail().contains("required revision is a future revision")) {
                     throw e;
                 }
-                LockSupport.parkNanos(PAUSE.toNanos());
+                Threads.sleep(PAUSE);
             }
         }
     }
@@ -157,7 +160,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
          * come.
          */
         private Comparison confirmed(Comparison first, Function<Member, Reading> read) {
-            LockSupport.parkNanos(PAUSE.toNanos());
+            Threads.sleep(PAUSE);
             Comparison result = first;
             for (Reading reading : first.readings()) {
                 try {
@@ -184,7 +187,7 @@ public record Comparer(HttpEtcdClient client, Function<Address, Endpoint> endpoi
         }
 
         private Reading revision(Member member) {
-            MembersApi.Status status = EtcdException.await(client.status(endpoint(member)));
+            MemberStatus status = EtcdException.await(client.status(endpoint(member)));
             return Reading.ofRevision(member, version(member), status.index(), status.revision());
         }
 

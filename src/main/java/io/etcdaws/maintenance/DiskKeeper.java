@@ -1,5 +1,6 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterView;

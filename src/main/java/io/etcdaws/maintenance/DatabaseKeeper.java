@@ -1,5 +1,6 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;

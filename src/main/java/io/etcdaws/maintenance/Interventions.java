@@ -1,5 +1,7 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.ChangeOutcome;
+import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.maintenance.Intervention;
 

@@ -1,5 +1,7 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Finds the {@link DiskRoom}. A node reports a shortage with the key {@code etcd-aws/disk-nearly-full/MEMBER}, so nothing is written while
  * all disks have room. Blocks.
  */
-public record DiskSpace(HttpEtcdClient client, OwnDisk disk) {
+public record DiskSpace(MaintenanceClient client, OwnDisk disk) {
     private static final Logger log = LoggerFactory.getLogger(DiskSpace.class);
     private static final String REPORTS = "etcd-aws/disk-nearly-full/";
     private static final Pattern MEMBER = Pattern.compile("[0-9a-f]{1,16}");

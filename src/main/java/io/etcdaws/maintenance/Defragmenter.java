@@ -1,11 +1,15 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.etcd.MembershipLock;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
 import io.etcdaws.rules.maintenance.MaintenanceStep.Action;
 import io.etcdaws.rules.maintenance.MaintenanceStep.TransferLeadership;
@@ -18,20 +22,18 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Takes the steps of a {@link io.etcdaws.rules.maintenance.Defragmentation}. */
-public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> endpoints, OwnDisk disk) {
+public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint> endpoints, OwnDisk disk) {
     /** A step is based on answers that are at most this old. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * An old leader reports the writes that it dropped after 7 s. If it were defragmented before, their clients would wait for both.
      */
-    private static final Executor AFTER_TRANSFER = CompletableFuture.delayedExecutor(8, TimeUnit.SECONDS);
+    private static final Duration AFTER_TRANSFER = Duration.ofSeconds(8);
 
     /** The smallest quota of the members' databases; empty if a member does not report its own. */
     public CompletionStage<OptionalLong> quota(Observation seen) {
@@ -94,7 +96,7 @@ public record Defragmenter(HttpEtcdClient client, Function<Address, Endpoint> en
             }
             take(action, now);
             if (step instanceof TransferLeadership) {
-                EtcdException.await(CompletableFuture.runAsync(() -> {}, AFTER_TRANSFER));
+                Threads.sleep(AFTER_TRANSFER);
             }
             return step;
         }

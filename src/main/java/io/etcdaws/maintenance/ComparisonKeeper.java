@@ -1,5 +1,8 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
+import io.etcdaws.etcd.ChangeOutcome;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Endpoint;
@@ -119,7 +122,7 @@ public final class ComparisonKeeper extends AbstractBehavior<ComparisonKeeper.Co
         if (!CorruptAlarm.isRaised(view)) {
             return parts.comparer().untilMajority(seen, view);
         }
-        HttpEtcdClient client = parts.comparer().client();
+        MaintenanceClient client = parts.comparer().client();
         Endpoint own = parts.comparer().endpoints().apply(seen.self().address());
         Comparison comparison = parts.comparer().all(seen, view);
         if (comparison.isUnanimous()) {

@@ -1,4 +1,4 @@
-package io.etcdaws.etcd;
+package io.etcdaws.maintenance;
 
 import java.nio.file.Path;
 import java.util.List;
