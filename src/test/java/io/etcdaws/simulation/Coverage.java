@@ -8,12 +8,13 @@ import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Rule;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the rules, decisions and guards that schedules have exercised. All workers share it. */
+/** Counts the rules, decisions, guards and excuses that schedules have exercised. All workers share it. */
 final class Coverage {
     private final Map<Rule, Long> rules = new ConcurrentHashMap<>();
     private final Map<String, Long> decisions = new ConcurrentHashMap<>();
@@ -23,6 +24,12 @@ final class Coverage {
 
     /** How often each guard changed the outcome. */
     private final Map<Guard, Long> prevented = new ConcurrentHashMap<>();
+
+    /** How many schedules needed each excuse. */
+    private final Map<Excuse, Long> excused = new ConcurrentHashMap<>();
+
+    /** The lowest seed that needed each excuse. */
+    private final Map<Excuse, Long> samples = new ConcurrentHashMap<>();
 
     final LongAdder schedules = new LongAdder();
     final LongAdder rounds = new LongAdder();
@@ -43,6 +50,11 @@ final class Coverage {
             rules.merge(decision.reason().rule(), 1L, Long::sum);
             decisions.merge(name(decision), 1L, Long::sum);
         });
+    }
+
+    void excused(Excuse excuse, long seed) {
+        excused.merge(excuse, 1L, Long::sum);
+        samples.merge(excuse, seed, Math::min);
     }
 
     private static boolean hasPrevented(Guard guard, Round round, Policy policy) {
@@ -71,6 +83,12 @@ final class Coverage {
         for (Guard guard : Guard.values()) {
             System.out.printf(
                     "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
+        }
+        System.out.println("how many schedules needed each excuse, and one of their seeds:");
+        for (Excuse excuse : Excuse.values()) {
+            System.out.printf(
+                    "  %9s %9s  %s%n",
+                    excused.getOrDefault(excuse, 0L), Objects.toString(samples.get(excuse), "-"), excuse);
         }
     }
 }

@@ -36,9 +36,9 @@ final class ParallelRun {
     }
 
     /** A crash counts as a failure of its seed, so that it can be repeated. */
-    private Optional<Violation> run(Plan plan, VirtualActors actors) {
+    private Optional<Violation> run(long seed, Plan plan, VirtualActors actors) {
         try {
-            return Simulation.run(plan, actors, coverage);
+            return Simulation.run(plan, actors, coverage, excuse -> coverage.excused(excuse, seed));
         } catch (RuntimeException e) {
             return Optional.of(new Violation("NothingCrashes", e.toString()));
         }
@@ -50,7 +50,7 @@ final class ParallelRun {
                 if (seed % PROGRESS_EVERY == 0) {
                     System.err.println("at seed " + seed);
                 }
-                Optional<Violation> violation = run(plans.apply(seed), actors);
+                Optional<Violation> violation = run(seed, plans.apply(seed), actors);
                 if (violation.isPresent()) {
                     System.err.println("seed " + seed + " fails: " + violation.get().invariant);
                     failed.put(seed, violation.get());

@@ -43,7 +43,9 @@ record RebuildInvariants(Simulation world) {
 
         @Override
         void sent(InFlight flight) {
-            if (isRebuild(flight) && !flight.machine().hasData(BadData::isBad) && !wrongMajority) {
+            if (isRebuild(flight)
+                    && !flight.machine().hasData(BadData::isBad)
+                    && !world.excuses(Excuse.WRONG_MAJORITY, wrongMajority)) {
                 throw violated(flight + " gives up good data");
             }
         }

@@ -16,6 +16,7 @@ import io.etcdaws.rules.membership.Decision.Converged;
 import io.etcdaws.simulation.Launcher.PeersFileText;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,6 +91,7 @@ final class Simulation implements EtcdModel.Watcher {
     private final @Nullable Consumer<String> transcript;
     private final List<Runnable> thawed = new ArrayList<>();
     private final Map<Address, SimulatedInstance> named = new HashMap<>();
+    private final Set<Excuse> excused = EnumSet.noneOf(Excuse.class);
     private long disturbedAt = VirtualTime.NEVER;
     private long convergedAt = -1;
     private boolean needsOperator;
@@ -111,11 +113,15 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** Runs a schedule and returns its violation, if any. */
     static Optional<Violation> run(Plan plan, VirtualActors actors) {
-        return run(plan, actors, new Coverage());
+        return run(plan, actors, new Coverage(), excuse -> {});
     }
 
-    static Optional<Violation> run(Plan plan, VirtualActors actors, Coverage coverage) {
-        return new Simulation(plan, actors, coverage, null).run();
+    /** Also tells each excuse that the schedule has needed, once. */
+    static Optional<Violation> run(Plan plan, VirtualActors actors, Coverage coverage, Consumer<Excuse> needed) {
+        Simulation world = new Simulation(plan, actors, coverage, null);
+        Optional<Violation> found = world.run();
+        world.excused.forEach(needed);
+        return found;
     }
 
     /** Runs a schedule and writes a transcript. */
@@ -156,6 +162,14 @@ final class Simulation implements EtcdModel.Watcher {
             violation = Optional.of(found);
             note("world", "VIOLATED " + found.getMessage());
         }
+    }
+
+    /** Returns whether the excuse applies, and counts it if so. Ask only about a promise that is broken. */
+    boolean excuses(Excuse excuse, boolean applies) {
+        if (applies && excused.add(excuse)) {
+            note("world", "EXCUSED " + excuse);
+        }
+        return applies;
     }
 
     private void begin() {
