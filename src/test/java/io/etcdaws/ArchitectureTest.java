@@ -36,7 +36,7 @@ class ArchitectureTest {
             classes().that().resideInAnyPackage(PURE).should(new Purity());
 
     /** Every package but the sandbox's may use these. */
-    private static final List<String> FOR_ALL = List.of("model", "rules", "files", "os");
+    private static final List<String> FOR_ALL = List.of("model", "rules", "files", "os", "protobuf");
 
     /** The other packages that a package may use, with their subpackages. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(

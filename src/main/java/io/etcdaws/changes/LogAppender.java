@@ -1,7 +1,8 @@
 package io.etcdaws.changes;
 
-import io.etcdaws.etcd.ProtobufReader;
-import io.etcdaws.etcd.ProtobufWriter;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
+import io.etcdaws.protobuf.ProtobufWriter;
 import io.etcdaws.snapshot.ChangeFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -64,9 +65,9 @@ final class LogAppender implements Closeable {
 
     private void readRecord(ProtobufReader record) throws IOException {
         while (record.next()) {
-            if (record.field() == 1 && record.number() == ENTRY) {
+            if (record.field() == Field.RECORD_TYPE && record.number() == ENTRY) {
                 index++;
-            } else if (record.field() == 3) {
+            } else if (record.field() == Field.RECORD_DATA) {
                 checksum.update(record.bytes().toArrayUnsafe());
             }
         }
@@ -80,25 +81,32 @@ final class LogAppender implements Closeable {
     /** Appends an entry with a request that begins with {@code head}, and goes on with so many bytes of {@code rest}. */
     void append(ProtobufWriter head, long restBytes, ChangeFiles.Content rest) throws IOException {
         ProtobufWriter entry = new ProtobufWriter()
-                .number(2, TERM)
-                .number(3, ++index)
-                .begin(4, head.size() + restBytes)
+                .number(Field.ENTRY_TERM, TERM)
+                .number(Field.ENTRY_INDEX, ++index)
+                .begin(Field.ENTRY_DATA, head.size() + restBytes)
                 .then(head);
         write(ENTRY, entry.toBytes(), restBytes, rest);
     }
 
     /** Marks all entries as committed, so that etcd applies them when it starts. */
     void commit() throws IOException {
-        write(STATE, new ProtobufWriter().number(1, TERM).number(3, index).toBytes(), 0, nothing -> {});
+        write(
+                STATE,
+                new ProtobufWriter()
+                        .number(Field.HARD_STATE_TERM, TERM)
+                        .number(Field.HARD_STATE_COMMIT, index)
+                        .toBytes(),
+                0,
+                nothing -> {});
     }
 
     private void write(int type, byte[] head, long restBytes, ChangeFiles.Content rest) throws IOException {
         checksum.update(head);
         rest.writeTo(checksummed);
         ProtobufWriter record = new ProtobufWriter()
-                .number(1, type)
-                .number(2, checksum.getValue())
-                .begin(3, head.length + restBytes);
+                .number(Field.RECORD_TYPE, type)
+                .number(Field.RECORD_CRC, checksum.getValue())
+                .begin(Field.RECORD_DATA, head.length + restBytes);
         long length = record.size() + head.length + restBytes;
         int padding = padding(length);
         long frame = padding == 0 ? length : length | ((0x80L + padding) << 56);

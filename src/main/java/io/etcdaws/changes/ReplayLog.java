@@ -1,8 +1,9 @@
 package io.etcdaws.changes;
 
 import io.etcdaws.etcd.KeyChange;
-import io.etcdaws.etcd.ProtobufReader;
-import io.etcdaws.etcd.ProtobufWriter;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
+import io.etcdaws.protobuf.ProtobufWriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,11 +23,6 @@ public final class ReplayLog implements ChangeListener, Closeable {
     /** For a lease that had ended before the recorder could ask for its time to live. */
     public static final Duration UNKNOWN_LEASE = Duration.ofMinutes(1);
 
-    private static final int TRANSACTION = 6;
-    private static final int COMPACTION = 7;
-    private static final int LEASE_GRANT = 8;
-    private static final int ALARM = 10;
-    private static final int HEADER = 100;
     private static final int DEACTIVATE = 2;
 
     /** With authentication, etcd checks each request as it applies it. This user then exists, and may do all. */
@@ -54,11 +50,12 @@ public final class ReplayLog implements ChangeListener, Closeable {
      * @param alarm the member and the kind, as the database stores them
      */
     public void endAlarm(ProtobufReader alarm) throws IOException {
-        ProtobufWriter request = new ProtobufWriter().number(1, DEACTIVATE);
+        ProtobufWriter request = new ProtobufWriter().number(Field.ALARM_REQUEST_ACTION, DEACTIVATE);
         while (alarm.next()) {
-            request.number(alarm.field() + 1, alarm.number());
+            boolean isMember = alarm.field() == Field.ALARM_MEMBER_MEMBER_ID;
+            request.number(isMember ? Field.ALARM_REQUEST_MEMBER_ID : Field.ALARM_REQUEST_ALARM, alarm.number());
         }
-        append(ALARM, request);
+        append(Field.INTERNAL_RAFT_REQUEST_ALARM, request);
     }
 
     @Override
@@ -73,25 +70,28 @@ public final class ReplayLog implements ChangeListener, Closeable {
         }
         if (granted.add(id)) {
             append(
-                    LEASE_GRANT,
+                    Field.INTERNAL_RAFT_REQUEST_LEASE_GRANT,
                     new ProtobufWriter()
-                            .number(1, seconds.orElse(UNKNOWN_LEASE.toSeconds()))
-                            .number(2, id));
+                            .number(Field.LEASE_GRANT_REQUEST_TTL, seconds.orElse(UNKNOWN_LEASE.toSeconds()))
+                            .number(Field.LEASE_GRANT_REQUEST_ID, id));
         }
     }
 
     @Override
     public void changed(KeyChange change) throws IOException {
-        ProtobufWriter fields = new ProtobufWriter().bytes(1, change.key());
+        ProtobufWriter fields = new ProtobufWriter()
+                .bytes(change.isDeletion() ? Field.DELETE_RANGE_REQUEST_KEY : Field.PUT_REQUEST_KEY, change.key());
         byte[] value = change.value().toArrayUnsafe();
         if (!change.isDeletion()) {
-            fields.number(3, change.lease()).begin(2, value.length);
+            fields.number(Field.PUT_REQUEST_LEASE, change.lease()).begin(Field.PUT_REQUEST_VALUE, value.length);
         }
         ProtobufWriter operation = new ProtobufWriter()
-                .begin(change.isDeletion() ? 3 : 2, (long) fields.size() + value.length)
+                .begin(
+                        change.isDeletion() ? Field.REQUEST_OP_DELETE_RANGE : Field.REQUEST_OP_PUT,
+                        (long) fields.size() + value.length)
                 .then(fields);
         ProtobufWriter onSuccess = new ProtobufWriter()
-                .begin(2, (long) operation.size() + value.length)
+                .begin(Field.TXN_REQUEST_SUCCESS, (long) operation.size() + value.length)
                 .then(operation);
         operations.write(onSuccess.toBytes());
         operations.write(value);
@@ -100,7 +100,10 @@ public final class ReplayLog implements ChangeListener, Closeable {
 
     private void endRevision() throws IOException {
         if (operationBytes > 0) {
-            log.append(request().begin(TRANSACTION, operationBytes), operationBytes, operations::copyTo);
+            log.append(
+                    request().begin(Field.INTERNAL_RAFT_REQUEST_TXN, operationBytes),
+                    operationBytes,
+                    operations::copyTo);
             operations.discard();
             operations = new Overflow(limits);
             operationBytes = 0;
@@ -115,7 +118,12 @@ public final class ReplayLog implements ChangeListener, Closeable {
     public long finish(Optional<RecordedHash> hash) throws IOException {
         endRevision();
         if (hash.isPresent() && hash.get().compacted() > 0) {
-            append(COMPACTION, new ProtobufWriter().number(1, hash.get().compacted()));
+            append(
+                    Field.INTERNAL_RAFT_REQUEST_COMPACTION,
+                    new ProtobufWriter()
+                            .number(
+                                    Field.COMPACTION_REQUEST_REVISION,
+                                    hash.get().compacted()));
         }
         log.commit();
         return log.index();
@@ -129,11 +137,11 @@ public final class ReplayLog implements ChangeListener, Closeable {
     private ProtobufWriter request() {
         return new ProtobufWriter()
                 .message(
-                        HEADER,
+                        Field.INTERNAL_RAFT_REQUEST_HEADER,
                         new ProtobufWriter()
-                                .number(1, log.index() + 1)
-                                .bytes(2, ROOT)
-                                .number(3, Long.MAX_VALUE));
+                                .number(Field.REQUEST_HEADER_ID, log.index() + 1)
+                                .bytes(Field.REQUEST_HEADER_USERNAME, ROOT)
+                                .number(Field.REQUEST_HEADER_AUTH_REVISION, Long.MAX_VALUE));
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.etcdaws.datadir;
 
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,28 +41,6 @@ final class LogCheck {
      * @param hole whether something was written after the place where etcd stops reading
      */
     record Indexes(long last, long snapshot, boolean hole) {}
-
-    /** The first fields of a protocol buffer, if they are numbers. The buffer stops at the content of the first other field. */
-    private static final class Fields {
-        private final long[] numbers = new long[4];
-
-        Fields(ByteBuffer message) {
-            while (message.hasRemaining()) {
-                long key = WriteAheadLog.varint(message);
-                long value = WriteAheadLog.varint(message);
-                if ((key & 7) != 0) {
-                    return;
-                }
-                if (key >>> 3 < numbers.length) {
-                    numbers[(int) (key >>> 3)] = value;
-                }
-            }
-        }
-
-        long get(int field) {
-            return numbers[field];
-        }
-    }
 
     /** A record can be larger than the heap allows. */
     private final byte[] part = new byte[64 * LimitedFile.KIB];
@@ -138,26 +117,27 @@ final class LogCheck {
         in.readFully(part, 0, first);
         ByteBuffer head = ByteBuffer.wrap(part, 0, first);
         try {
-            Fields record = new Fields(head);
-            int stored = (int) record.get(2);
-            if (record.get(1) == CHECKSUM) {
+            long[] record = ProtobufReader.firstNumbers(head, length);
+            int stored = (int) record[Field.RECORD_CRC];
+            if (record[Field.RECORD_TYPE] == CHECKSUM) {
                 // It continues the file before, which etcd may have deleted.
                 boolean continues = crc == 0 || crc == stored;
                 crc = stored;
                 return continues && length == first;
             }
             addToCrc(head.position(), first);
-            Fields content = new Fields(isIndexed(record.get(1)) ? head : ByteBuffer.allocate(0));
+            long[] content = ProtobufReader.firstNumbers(
+                    head, isIndexed(record[Field.RECORD_TYPE]) ? length - head.position() : 0);
             for (long left = length - first; left > 0; left -= part.length) {
                 int bytes = (int) Math.min(left, part.length);
                 in.readFully(part, 0, bytes);
                 addToCrc(0, bytes);
             }
             if (crc == stored) {
-                noteIndex(record.get(1), content);
+                noteIndex(record[Field.RECORD_TYPE], content);
             }
             return crc == stored;
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             return false;
         }
     }
@@ -166,14 +146,14 @@ final class LogCheck {
         return type == ENTRY || type == STATE || type == SNAPSHOT;
     }
 
-    private void noteIndex(long type, Fields content) {
+    private void noteIndex(long type, long[] content) {
         if (type == ENTRY) {
-            last = Math.max(last, content.get(3));
+            last = Math.max(last, content[Field.ENTRY_INDEX]);
         } else if (type == STATE) {
-            committed = content.get(3);
+            committed = content[Field.HARD_STATE_COMMIT];
         } else if (type == SNAPSHOT) {
-            snapshots.add(content.get(1));
-            last = Math.max(last, content.get(1));
+            snapshots.add(content[Field.SNAPSHOT_INDEX]);
+            last = Math.max(last, content[Field.SNAPSHOT_INDEX]);
         }
     }
 

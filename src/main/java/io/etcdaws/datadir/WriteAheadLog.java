@@ -3,6 +3,8 @@ package io.etcdaws.datadir;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -78,8 +80,14 @@ record WriteAheadLog(List<Path> files) {
             ByteBuffer head = ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN);
             long checksum = head.getLong();
             head.position(Math.toIntExact(Long.BYTES + length(checksum) + padding(checksum)));
-            ByteBuffer record = slice(head, length(head.getLong()));
-            return metadata(record).map(WriteAheadLog::ids);
+            head.limit(Math.toIntExact(length(head.getLong()) + head.position()));
+            long type = ProtobufReader.firstNumbers(head, head.remaining())[Field.RECORD_TYPE];
+            long[] metadata = ProtobufReader.firstNumbers(head, head.remaining());
+            long member = metadata[Field.METADATA_NODE_ID];
+            long cluster = metadata[Field.METADATA_CLUSTER_ID];
+            return type == METADATA && member != 0 && cluster != 0
+                    ? Optional.of(new Identity(new MemberId(member), new ClusterId(cluster)))
+                    : Optional.empty();
         } catch (RuntimeException e) {
             return Optional.empty();
         }
@@ -91,56 +99,5 @@ record WriteAheadLog(List<Path> files) {
 
     static long padding(long frame) {
         return frame < 0 ? frame >>> 56 & 7 : 0;
-    }
-
-    private static ByteBuffer slice(ByteBuffer from, long length) {
-        ByteBuffer slice = from.slice(from.position(), Math.toIntExact(length));
-        from.position(from.position() + Math.toIntExact(length));
-        return slice;
-    }
-
-    /** The third field of a metadata record. */
-    private static Optional<ByteBuffer> metadata(ByteBuffer record) {
-        boolean isMetadata = false;
-        while (record.hasRemaining()) {
-            int key = Math.toIntExact(varint(record));
-            if (key == (3 << 3 | 2)) {
-                ByteBuffer data = slice(record, varint(record));
-                return isMetadata ? Optional.of(data) : Optional.empty();
-            }
-            long value = varint(record);
-            isMetadata |= key == 1 << 3 && value == METADATA;
-        }
-        return Optional.empty();
-    }
-
-    private static Identity ids(ByteBuffer metadata) {
-        long member = 0;
-        long cluster = 0;
-        while (metadata.hasRemaining()) {
-            long field = varint(metadata) >>> 3;
-            long value = varint(metadata);
-            if (field == 1) {
-                member = value;
-            } else if (field == 2) {
-                cluster = value;
-            }
-        }
-        if (member == 0 || cluster == 0) {
-            throw new IllegalArgumentException("no ids");
-        }
-        return new Identity(new MemberId(member), new ClusterId(cluster));
-    }
-
-    static long varint(ByteBuffer bytes) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            byte next = bytes.get();
-            value |= (long) (next & 0x7F) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
-        throw new IllegalArgumentException("a number without an end");
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.EtcdException.Kind;
+import io.etcdaws.protobuf.ProtobufWriter;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

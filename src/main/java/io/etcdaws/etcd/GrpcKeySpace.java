@@ -2,6 +2,9 @@ package io.etcdaws.etcd;
 
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
+import io.etcdaws.protobuf.ProtobufWriter;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -47,7 +50,9 @@ public final class GrpcKeySpace implements KeySpace {
 
     @Override
     public long revision() throws IOException {
-        return range(new ProtobufWriter().bytes(1, ZERO).number(9, 1), this::readHeader);
+        return range(
+                new ProtobufWriter().bytes(Field.RANGE_REQUEST_KEY, ZERO).number(Field.RANGE_REQUEST_COUNT_ONLY, 1),
+                this::readHeader);
     }
 
     @Override
@@ -55,10 +60,10 @@ public final class GrpcKeySpace implements KeySpace {
         ByteString from = first;
         for (long limit = FIRST_PAGE_KEYS; ; ) {
             ProtobufWriter request = new ProtobufWriter()
-                    .bytes(1, from)
-                    .bytes(2, end)
-                    .number(3, limit)
-                    .number(4, revision);
+                    .bytes(Field.RANGE_REQUEST_KEY, from)
+                    .bytes(Field.RANGE_REQUEST_RANGE_END, end)
+                    .number(Field.RANGE_REQUEST_LIMIT, limit)
+                    .number(Field.RANGE_REQUEST_REVISION, revision);
             Page page;
             try {
                 page = range(request, answer -> readPage(answer, listener));
@@ -88,21 +93,22 @@ public final class GrpcKeySpace implements KeySpace {
                 readsThroughLog = true;
             }
         }
-        ProtobufWriter never = new ProtobufWriter()
-                .message(3, new ProtobufWriter().bytes(1, ByteString.fromString(EtcdClient.LOCK_KEY)));
+        ProtobufWriter never = deletion(ByteString.fromString(EtcdClient.LOCK_KEY));
         return call(
                 "KV/Txn",
                 new ProtobufWriter()
-                        .message(2, new ProtobufWriter().message(1, request))
-                        .message(3, never),
+                        .message(
+                                Field.TXN_REQUEST_SUCCESS,
+                                new ProtobufWriter().message(Field.REQUEST_OP_RANGE, request))
+                        .message(Field.TXN_REQUEST_FAILURE, never),
                 reading);
     }
 
     /** The answer of the only operation of a transaction. */
     private ProtobufReader rangeIn(ProtobufReader transaction) throws IOException {
-        if (skipTo(transaction, 3)) {
+        if (skipTo(transaction, Field.TXN_RESPONSE_RESPONSES)) {
             ProtobufReader operation = transaction.message();
-            if (skipTo(operation, 1)) {
+            if (skipTo(operation, Field.RESPONSE_OP_RANGE)) {
                 return operation.message();
             }
         }
@@ -116,13 +122,13 @@ public final class GrpcKeySpace implements KeySpace {
         long bytes = 0;
         boolean more = false;
         while (answer.next()) {
-            if (answer.field() == 2) {
+            if (answer.field() == Field.RANGE_RESPONSE_KVS) {
                 bytes += answer.number();
                 KeyChange found = KeyChange.read(answer.message());
                 last = found.key();
                 listener.changed(found);
             }
-            more |= answer.field() == 3;
+            more |= answer.field() == Field.RANGE_RESPONSE_MORE;
         }
         return new Page(last, bytes, more);
     }
@@ -145,7 +151,8 @@ public final class GrpcKeySpace implements KeySpace {
     @Override
     public Written write(List<Write> writes) throws IOException {
         ProtobufWriter all = new ProtobufWriter();
-        writes.forEach(write -> all.message(2, new ProtobufWriter().message(4, guarded(write))));
+        writes.forEach(write -> all.message(
+                Field.TXN_REQUEST_SUCCESS, new ProtobufWriter().message(Field.REQUEST_OP_TXN, guarded(write))));
         try {
             return call("KV/Txn", all, this::readWritten);
         } catch (EtcdException e) {
@@ -160,23 +167,36 @@ public final class GrpcKeySpace implements KeySpace {
     /** A transaction of its own within the large one. */
     private static ProtobufWriter guarded(Write write) {
         ProtobufWriter unchanged = new ProtobufWriter()
-                .number(2, MOD_REVISION)
-                .bytes(3, write.key())
-                .number(6, write.revision());
-        ProtobufWriter key = new ProtobufWriter().bytes(1, write.key());
+                .number(Field.COMPARE_TARGET, MOD_REVISION)
+                .bytes(Field.COMPARE_KEY, write.key())
+                .number(Field.COMPARE_MOD_REVISION, write.revision());
         ProtobufWriter operation = write.value()
-                .map(value -> new ProtobufWriter().message(2, key.bytes(2, value)))
-                .orElseGet(() -> new ProtobufWriter().message(3, key));
-        return new ProtobufWriter().message(1, unchanged).message(2, operation);
+                .map(value -> new ProtobufWriter()
+                        .message(
+                                Field.REQUEST_OP_PUT,
+                                new ProtobufWriter()
+                                        .bytes(Field.PUT_REQUEST_KEY, write.key())
+                                        .bytes(Field.PUT_REQUEST_VALUE, value)))
+                .orElseGet(() -> deletion(write.key()));
+        return new ProtobufWriter()
+                .message(Field.TXN_REQUEST_COMPARE, unchanged)
+                .message(Field.TXN_REQUEST_SUCCESS, operation);
+    }
+
+    private static ProtobufWriter deletion(ByteString key) {
+        return new ProtobufWriter()
+                .message(
+                        Field.REQUEST_OP_DELETE_RANGE, new ProtobufWriter().bytes(Field.DELETE_RANGE_REQUEST_KEY, key));
     }
 
     private Written readWritten(ProtobufReader answer) throws IOException {
         long revision = readHeader(answer);
         List<Boolean> done = new ArrayList<>();
         while (answer.next()) {
-            if (answer.field() == 3) {
+            if (answer.field() == Field.TXN_RESPONSE_RESPONSES) {
                 ProtobufReader response = answer.message();
-                done.add(skipTo(response, 4) && skipTo(response.message(), 2));
+                done.add(skipTo(response, Field.RESPONSE_OP_TXN)
+                        && skipTo(response.message(), Field.TXN_RESPONSE_SUCCEEDED));
             }
         }
         return new Written(revision, done);
@@ -184,9 +204,11 @@ public final class GrpcKeySpace implements KeySpace {
 
     /** Returns the revision. */
     private long readHeader(ProtobufReader answer) throws IOException {
-        if (skipTo(answer, 1)) {
+        if (skipTo(answer, Field.RESPONSE_HEADER)) {
             ProtobufReader header = answer.message();
-            if (skipTo(header, 1) && new ClusterId(header.number()).equals(cluster) && skipTo(header, 3)) {
+            if (skipTo(header, Field.RESPONSE_HEADER_CLUSTER_ID)
+                    && new ClusterId(header.number()).equals(cluster)
+                    && skipTo(header, Field.RESPONSE_HEADER_REVISION)) {
                 return header.number();
             }
         }

@@ -10,6 +10,7 @@ import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.protobuf.ProtobufWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
 import java.io.IOException;
 import org.apache.pekko.util.ByteString;
 
@@ -31,11 +33,11 @@ public record KeyChange(long revision, ByteString key, ByteString value, long ve
         long lease = 0;
         while (message.next()) {
             switch (message.field()) {
-                case 1 -> key = limited(message);
-                case 3 -> revision = message.number();
-                case 4 -> version = message.number();
-                case 5 -> value = limited(message);
-                case 6 -> lease = message.number();
+                case Field.KEY_VALUE_KEY -> key = limited(message);
+                case Field.KEY_VALUE_MOD_REVISION -> revision = message.number();
+                case Field.KEY_VALUE_VERSION -> version = message.number();
+                case Field.KEY_VALUE_VALUE -> value = limited(message);
+                case Field.KEY_VALUE_LEASE -> lease = message.number();
                 default -> {}
             }
         }

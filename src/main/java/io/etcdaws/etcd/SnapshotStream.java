@@ -1,6 +1,8 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.files.BulkInputStream;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +10,6 @@ import java.util.Objects;
 
 /** The snapshot in the answer to etcd's call {@code Maintenance/Snapshot}: the field {@code blob} of each message, joined. */
 final class SnapshotStream extends BulkInputStream {
-    private static final int BLOB = 3;
 
     private final DataInputStream frames;
     private ProtobufReader message;
@@ -21,7 +22,7 @@ final class SnapshotStream extends BulkInputStream {
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
         try {
-            while (message.field() != BLOB || !message.hasBytes()) {
+            while (message.field() != Field.SNAPSHOT_RESPONSE_BLOB || !message.hasBytes()) {
                 if (!nextField()) {
                     return -1;
                 }

@@ -1,6 +1,9 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.protobuf.Field;
+import io.etcdaws.protobuf.ProtobufReader;
+import io.etcdaws.protobuf.ProtobufWriter;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -48,14 +51,17 @@ public final class Watch implements Closeable {
     static CompletionStage<Watch> start(V3Api api, ClusterId cluster, long revision, Optional<String> token) {
         // No fragments: etcd needs minutes of CPU time to cut a million deletions into them. An answer is read as a
         // stream instead.
-        ProtobufWriter create = new ProtobufWriter().bytes(1, ALL).bytes(2, ALL).number(3, revision);
+        ProtobufWriter create = new ProtobufWriter()
+                .bytes(Field.WATCH_CREATE_REQUEST_KEY, ALL)
+                .bytes(Field.WATCH_CREATE_REQUEST_RANGE_END, ALL)
+                .number(Field.WATCH_CREATE_REQUEST_START_REVISION, revision);
         return new GrpcCall(
                         api.conversation().connections(),
                         api.baseUrl(),
                         "Watch/Watch",
                         LONGEST_SILENCE,
                         new GatheringTransport())
-                .start(new ProtobufWriter().message(1, create), token)
+                .start(new ProtobufWriter().message(Field.WATCH_REQUEST_CREATE_REQUEST, create), token)
                 .thenApply(answers -> new Watch(answers, cluster));
     }
 
@@ -66,11 +72,12 @@ public final class Watch implements Closeable {
         Optional<String> cancelled = Optional.empty();
         while (answer.next()) {
             switch (answer.field()) {
-                case 1 -> requireCluster(answer.message());
-                case 4 -> cancelled = Optional.of("it gave no reason");
-                case 5 -> throw new Compacted(answer.number());
-                case 6 -> cancelled = Optional.of(answer.bytes().utf8String());
-                case 11 -> readEvent(answer.message(), listener);
+                case Field.RESPONSE_HEADER -> requireCluster(answer.message());
+                case Field.WATCH_RESPONSE_CANCELED -> cancelled = Optional.of("it gave no reason");
+                case Field.WATCH_RESPONSE_COMPACT_REVISION -> throw new Compacted(answer.number());
+                case Field.WATCH_RESPONSE_CANCEL_REASON ->
+                    cancelled = Optional.of(answer.bytes().utf8String());
+                case Field.WATCH_RESPONSE_EVENTS -> readEvent(answer.message(), listener);
                 default -> {}
             }
         }
@@ -82,7 +89,7 @@ public final class Watch implements Closeable {
 
     private void requireCluster(ProtobufReader header) throws IOException {
         while (header.next()) {
-            if (header.field() == 1 && !new ClusterId(header.number()).equals(cluster)) {
+            if (header.field() == Field.RESPONSE_HEADER_CLUSTER_ID && !new ClusterId(header.number()).equals(cluster)) {
                 throw new IOException("the member does not belong to cluster " + cluster + " any more");
             }
         }
@@ -91,7 +98,7 @@ public final class Watch implements Closeable {
     /** The event's type is not needed: a deletion has no version. */
     private static void readEvent(ProtobufReader event, Listener listener) throws IOException {
         while (event.next()) {
-            if (event.field() == 2) {
+            if (event.field() == Field.EVENT_KV) {
                 listener.changed(KeyChange.read(event.message()));
             }
         }

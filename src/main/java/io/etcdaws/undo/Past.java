@@ -2,8 +2,8 @@ package io.etcdaws.undo;
 
 import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.etcd.KeySpace;
-import io.etcdaws.etcd.ProtobufReader;
 import io.etcdaws.etcd.Watch;
+import io.etcdaws.protobuf.ProtobufReader;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.ChangeFile;

@@ -3,6 +3,7 @@ package io.etcdaws.etcd;
 import io.etcdaws.Samples;
 import io.etcdaws.files.BulkInputStream;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.protobuf.ProtobufWriter;
 import io.etcdaws.snapshot.FaultyStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,4 +1,4 @@
-package io.etcdaws.etcd;
+package io.etcdaws.protobuf;
 
 import java.io.ByteArrayOutputStream;
 import org.apache.pekko.util.ByteString;

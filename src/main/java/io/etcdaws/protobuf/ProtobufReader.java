@@ -1,6 +1,5 @@
-package io.etcdaws.etcd;
+package io.etcdaws.protobuf;
 
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,9 +25,43 @@ public final class ProtobufReader {
     }
 
     public static ProtobufReader of(ByteBuffer message) {
-        byte[] bytes = new byte[message.remaining()];
-        message.duplicate().get(bytes);
-        return new ProtobufReader(new ByteArrayInputStream(bytes), bytes.length);
+        return new ProtobufReader(streamOf(message.duplicate()), message.remaining());
+    }
+
+    /**
+     * The numbers with which a message begins, by their field up to 3. The buffer needs only that part of the message, and stops at the
+     * content of the first other field.
+     *
+     * @throws IllegalArgumentException if it is no message
+     */
+    public static long[] firstNumbers(ByteBuffer head, long length) {
+        long[] numbers = new long[4];
+        try {
+            for (var message = new ProtobufReader(streamOf(head), length); message.next() && !message.hasBytes(); ) {
+                if (message.field >= 0 && message.field < numbers.length) {
+                    numbers[message.field] = message.value;
+                }
+            }
+            return numbers;
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    private static InputStream streamOf(ByteBuffer bytes) {
+        return new InputStream() {
+            @Override
+            public int read() {
+                return bytes.hasRemaining() ? Byte.toUnsignedInt(bytes.get()) : -1;
+            }
+
+            @Override
+            public int read(byte[] into, int from, int most) {
+                int count = Math.min(most, bytes.remaining());
+                bytes.get(into, from, count);
+                return count == 0 && most > 0 ? -1 : count;
+            }
+        };
     }
 
     /** Skips the rest of the present field, and returns whether there is another one. */
@@ -74,12 +107,12 @@ public final class ProtobufReader {
     }
 
     /** Whether the field has bytes that were not read yet. */
-    boolean hasBytes() {
+    public boolean hasBytes() {
         return unread > 0;
     }
 
     /** Reads the next of the field's bytes into an array, and returns how many. */
-    int readBytes(byte[] into, int from, int length) throws IOException {
+    public int readBytes(byte[] into, int from, int length) throws IOException {
         int count = (int) Math.min(length, unread);
         if (in.readNBytes(into, from, count) < count) {
             throw new EOFException("it ends within a message");
