@@ -196,7 +196,7 @@ class BadDayRestoreIT extends RestoringTest {
 
     @Test
     void zerosInThisNodesDatabaseDoNotBlockAGoodSnapshot() throws IOException {
-        LabNode node = aloneWithASnapshot();
+        LabNode node = withoutRecording(groupOf(1)).running().get(0);
         node.machine().powerOff();
         try (FileChannel database =
                 FileChannel.open(node.dataDirectory().resolve("member/snap/db"), StandardOpenOption.WRITE)) {
@@ -212,7 +212,7 @@ class BadDayRestoreIT extends RestoringTest {
 
     @Test
     void afterTheAdviceToReplaceTwoNodesThatHangNoWriteIsMissing() throws IOException {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LiveGroup live = withoutRecording(groupOf(3));
         LabNode survivor = live.running().get(0);
         List<LabNode> hanging = List.copyOf(live.running().subList(1, 3));
         hanging.forEach(node -> node.machine().signal("STOP"));
@@ -255,8 +255,9 @@ class BadDayRestoreIT extends RestoringTest {
 
     @Test
     void aTerminatingSurvivorWhoseEtcdHasRestartedRestoresItself() {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LiveGroup live = withoutRecording(groupOf(3));
         LabNode survivor = live.running().get(0);
+        survivor.etcdctl("defrag").succeeded(); // Commits the database, so that the kill loses nothing.
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         survivor.machine().etcd().kill();
         live.enableHooks();

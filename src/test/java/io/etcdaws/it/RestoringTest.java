@@ -22,4 +22,9 @@ abstract class RestoringTest extends WholeProgramTest {
         node.etcdctl("put", "k", "new").succeeded();
         return live;
     }
+
+    /** The same, but only the members have {@code new}. Otherwise it depends on the moment whether the store has it, too. */
+    LiveGroup withoutRecording(LabGroup group) {
+        return withASnapshot(group, node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "off"));
+    }
 }
