@@ -2,26 +2,23 @@ package io.etcdaws.changes;
 
 import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.files.FileErrors;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.snapshot.ChangeFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
 
 /** Follows the files of changes from a revision on. It takes another file that has the same changes as a damaged one, but never skips a revision. */
 final class ChangeFetch implements AutoCloseable {
@@ -31,14 +28,15 @@ final class ChangeFetch implements AutoCloseable {
     /** The directory may be on etcd's disk. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
-    private record Download(ChangeFile file, Future<Path> copy) {}
+    private static final Duration TIME_TO_END = Duration.ofMinutes(1);
+
+    private record Download(ChangeFile file, Threads.Task<Path> copy) {}
 
     private final ChangeFiles files;
     private final long after;
     private final Moment until;
     private final long horizon;
     private final Path directory;
-    private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
     private final Deque<Download> downloads = new ArrayDeque<>();
     private final List<FetchedChanges.Copy> copies = new ArrayList<>();
 
@@ -80,9 +78,9 @@ final class ChangeFetch implements AutoCloseable {
             return false;
         }
         if (file.continues(requested)) {
-            downloads.add(new Download(file, threads.submit(() -> download(file))));
+            downloads.add(new Download(file, Threads.start("download", () -> download(file))));
             requested = file.last();
-            checkDownloads(AT_ONCE);
+            checkDownloads(AT_ONCE - 1);
         } else if (file.last() > reach.revision) {
             noteHoleBefore(file);
         }
@@ -102,10 +100,14 @@ final class ChangeFetch implements AutoCloseable {
 
     private void checkDownloads(int mayRemain) throws IOException {
         while (downloads.size() > mayRemain) {
-            Download next = downloads.remove();
+            Download next = downloads.element();
             if (!reach.isComplete() && next.file().continues(reach.revision)) {
                 check(next);
+            } else {
+                // The caller may delete the directory as soon as this fetch has ended.
+                Threads.endsWithin(next.copy().result(), TIME_TO_END);
             }
+            downloads.remove();
         }
         if (downloads.isEmpty()) {
             requested = reach.revision;
@@ -131,14 +133,11 @@ final class ChangeFetch implements AutoCloseable {
         }
     }
 
-    private static Path await(Future<Path> copy) throws IOException {
+    private static Path await(Threads.Task<Path> copy) throws IOException {
         try {
-            return copy.get();
-        } catch (ExecutionException e) {
+            return Threads.await(copy.result());
+        } catch (CompletionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
         }
     }
 
@@ -157,15 +156,11 @@ final class ChangeFetch implements AutoCloseable {
         }
     }
 
-    /** Waits for the downloads that are under way, so that the caller can delete the directory. */
+    /** Ends the downloads that are under way, so that the caller can delete the directory. */
     @Override
     public void close() {
-        threads.shutdown();
-        try {
-            threads.awaitTermination(1, TimeUnit.MINUTES);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        downloads.forEach(download -> download.copy().cancel());
+        downloads.forEach(download -> Threads.endsWithin(download.copy().result(), TIME_TO_END));
     }
 
     /** How far the files lead towards the moment. */

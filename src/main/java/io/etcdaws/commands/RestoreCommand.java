@@ -13,9 +13,11 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.config.TypedRevision;
 import io.etcdaws.config.TypedTime;
+import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy;
+import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.EtcdTool;
@@ -25,6 +27,7 @@ import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.Moment;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import sun.misc.Signal;
@@ -136,7 +139,11 @@ final class RestoreCommand implements Change<RestorePlan> {
                 settings.reconcile().timeout());
         Restore.Target target = target(settings);
         return new Restore(
-                new RestoreSite(session, session.cluster().client(), invocation.has(YES)),
+                new RestoreSite(
+                        session,
+                        session.cluster().client(),
+                        new StartLock(settings.peersFile().path()),
+                        invocation.has(YES)),
                 EtcdTool.find(),
                 target,
                 request);
@@ -161,10 +168,13 @@ final class RestoreCommand implements Change<RestorePlan> {
             throw new CommandFailed(
                     ExitCode.CONFIGURATION, "etcd.data-dir is not set; set it to etcd's data directory");
         }
+        Path directory = settings.dataDirectory().path();
         return new Restore.Target(
-                settings.dataDirectory().path(),
-                settings.dataDirectory().log(),
-                settings.peersFile().path(),
+                directory,
+                new EtcdData(
+                        directory,
+                        EtcdData.Origin.SETTING,
+                        settings.dataDirectory().log()),
                 settings.policy());
     }
 }

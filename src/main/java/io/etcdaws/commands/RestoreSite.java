@@ -10,6 +10,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Transition;
+import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.EtcdTool;
@@ -39,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives a restore the operator's terminal, AWS, the peers and the store of snapshots. */
-record RestoreSite(Session session, HttpEtcdClient client, boolean confirmed) implements Site {
+record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boolean confirmed) implements Site {
     private static final Logger log = LoggerFactory.getLogger(RestoreSite.class);
 
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -119,6 +120,21 @@ record RestoreSite(Session session, HttpEtcdClient client, boolean confirmed) im
     }
 
     @Override
+    public boolean tryLock() {
+        return lock.tryTake();
+    }
+
+    @Override
+    public void unlock() {
+        lock.release();
+    }
+
+    @Override
+    public void requireMemory(long size) throws IOException, Drill.Skipped {
+        ScratchEtcd.requireMemory(size);
+    }
+
+    @Override
     public void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped {
         new ScratchEtcd(client).serve(dataDirectory);
     }
@@ -193,7 +209,8 @@ record RestoreSite(Session session, HttpEtcdClient client, boolean confirmed) im
     @Override
     public Progress progress(String label) {
         return new Progress(
-                label, session.terminal().errors(), session.terminal().isInteractive());
+                        label, session.terminal().errors(), session.terminal().isInteractive())
+                .start();
     }
 
     @Override

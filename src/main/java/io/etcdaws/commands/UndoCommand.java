@@ -73,8 +73,7 @@ final class UndoCommand implements Change<UndoCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session)
-            throws CommandFailed, CredentialsException, IOException, InterruptedException, Misuse {
+    public Plan plan(Session session) throws CommandFailed, CredentialsException, IOException, Misuse {
         Invocation invocation = session.invocation();
         Selection selection = KeyOptions.selection(invocation);
         if (invocation.has(AT) == invocation.has(REVISION)) {

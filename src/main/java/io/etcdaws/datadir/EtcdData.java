@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * etcd's data on this node: whose it is, and which instance wrote it. An empty directory leads to the removal of a
  * member, so every doubt counts as unknown.
  */
-public final class EtcdData {
+public final class EtcdData implements ReplaceableData {
     private static final int LARGEST_NOTE_BYTES = 64 * LimitedFile.KIB;
     private static final String MEMBER = "member";
     private static final String WAL = "wal";
@@ -210,16 +210,12 @@ public final class EtcdData {
         return new DataCheck(member, log);
     }
 
-    /** Whether an etcd runs with this data. */
+    @Override
     public boolean isInUse() throws IOException {
         return WriteAheadLog.in(log).isOpen();
     }
 
-    /**
-     * Stops the etcd that runs with this data.
-     *
-     * @return whether none runs with it any more
-     */
+    @Override
     public boolean endEtcd() throws IOException {
         return !isInUse() || EtcdProcess.end(log);
     }
@@ -257,12 +253,7 @@ public final class EtcdData {
         }
     }
 
-    /**
-     * Renames the data with a date. Continues an interrupted run.
-     *
-     * @return the new path
-     * @throws IOException if etcd is running or the rename fails
-     */
+    @Override
     public Path setAside(Instant now) throws IOException {
         if (isInUse()) {
             throw new IOException("etcd is using it. Stop etcd first");
@@ -282,7 +273,7 @@ public final class EtcdData {
         return kept;
     }
 
-    /** Puts a member's directory in place that was made elsewhere on the same disk, such as a restored one. */
+    @Override
     public void adopt(Path prepared, InstanceId instance) throws IOException {
         if (Files.exists(member, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(member + " exists; an etcd has started meanwhile");

@@ -14,11 +14,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. Neither the group nor this node notices. */
 record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy, ReplayPlan plan) {
@@ -40,14 +38,15 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         long size = Files.size(database.file());
         long revision = data.version().revision();
         // Old members would take a cluster with the same token for theirs.
-        String token =
-                policy.clusterToken() + "-" + Long.toHexString(Instant.now().toEpochMilli());
+        String token = policy.clusterToken() + "-" + Long.toHexString(site.now().toEpochMilli());
         EtcdTool.NewMember member = new EtcdTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
-        long ahead = RestoredRevision.of(Instant.now(), Math.max(highestRevision, revision)) - revision;
+        long ahead = RestoredRevision.of(site.now(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
-        site.progress("Making the data directory")
-                .during(() -> tool.restore(database.file(), directory, member, ahead));
+        site.progress("Making the data directory").during(() -> {
+            tool.restore(database.file(), directory, member, ahead);
+            return directory;
+        });
         Files.delete(database.file());
         findings.add(tryOut(directory, source, size));
         return new Prepared(data, directory, findings);
@@ -83,10 +82,8 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         workspace.requireRoom(source.candidate().description(), source.size().orElse(0) + 2 * changes.bytes());
         Path snapshot = fetch(source.as(after.snapshot())).path();
         Path directory = workspace.file("replay");
-        AtomicReference<Optional<Replay.Result>> replayed = new AtomicReference<>(Optional.empty());
-        site.progress("Replaying the recorded changes")
-                .during(() -> replayed.set(Optional.of(site.replay(tool).onto(snapshot, changes, directory))));
-        Replay.Result result = replayed.get().orElseThrow();
+        Replay.Result result = site.progress("Replaying the recorded changes")
+                .during(() -> site.replay(tool).onto(snapshot, changes, directory));
         if (result.revision() > changes.revision() && !plan.request().until().isLatest()) {
             throw new TooLate(
                     after.snapshot().name() + " has the changes up to revision " + result.revision() + " already");
@@ -123,9 +120,12 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
     /** With a copy, because a running etcd lets leases expire. */
     private String tryOut(Path directory, Source source, long size) throws IOException {
         try {
-            ScratchEtcd.requireMemory(size);
+            site.requireMemory(size);
             Path copy = workspace.copyTree(directory, "trial");
-            site.progress("Starting etcd with a copy").during(() -> site.serveInScratch(copy));
+            site.progress("Starting etcd with a copy").during(() -> {
+                site.serveInScratch(copy);
+                return copy;
+            });
             RestoredData.delete(copy);
             return "The etcd of this node has served a copy of this data";
         } catch (Drill.Skipped e) {

@@ -1,15 +1,16 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.Threads;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.Timer;
-import java.util.TimerTask;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Shows that a long step goes on: with a bar in a terminal, and elsewhere with a line now and then. A short step shows nothing. */
 public final class Progress {
@@ -18,39 +19,39 @@ public final class Progress {
     private static final int BAR_WIDTH = 20;
     private static final String CLEAR_LINE = "\r\u001b[K";
 
-    interface Step<E extends Exception> {
-        void run() throws IOException, E;
+    interface Step<T, E extends Exception> {
+        T run() throws IOException, E;
     }
 
     private final String label;
     private final PrintStream output;
     private final boolean terminal;
-    private final long startedAt = System.nanoTime();
-    private final Timer timer = new Timer("progress", true);
+    private final Supplier<Duration> elapsed = Threads.stopwatch();
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private final AtomicLong done = new AtomicLong();
     private volatile OptionalLong total = OptionalLong.empty();
-    private boolean over;
     private boolean drawn;
 
     public Progress(String label, PrintStream output, boolean terminal) {
         this.label = label;
         this.output = output;
         this.terminal = terminal;
-        long interval = (terminal ? BAR_INTERVAL : LINE_INTERVAL).toMillis();
-        timer.schedule(
-                new TimerTask() {
-                    @Override
-                    public void run() {
-                        show();
-                    }
-                },
-                interval,
-                interval);
     }
 
-    <E extends Exception> void during(Step<E> step) throws IOException, E {
+    /** Shows it from now on, until the step ends. */
+    public Progress start() {
+        Threads.start("progress", () -> {
+            while (!Threads.endsWithin(over, terminal ? BAR_INTERVAL : LINE_INTERVAL)) {
+                show();
+            }
+            return this;
+        });
+        return this;
+    }
+
+    <T, E extends Exception> T during(Step<T, E> step) throws IOException, E {
         try {
-            step.run();
+            return step.run();
         } finally {
             end();
         }
@@ -76,11 +77,10 @@ public final class Progress {
     }
 
     synchronized void show() {
-        if (over) {
+        if (over.isDone()) {
             return;
         }
-        String line = label + ": " + amount()
-                + Duration.ofNanos(System.nanoTime() - startedAt).toSeconds() + " s";
+        String line = label + ": " + amount() + elapsed.get().toSeconds() + " s";
         output.print(terminal ? CLEAR_LINE + bar() + line : line + "\n");
         output.flush();
         drawn = terminal;
@@ -100,8 +100,7 @@ public final class Progress {
     }
 
     private synchronized void end() {
-        over = true;
-        timer.cancel();
+        over.complete(true);
         if (drawn) {
             output.print(CLEAR_LINE);
             output.flush();

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** Adds the changes that a group has recorded to its snapshots, up to the moment that the operator asks for. */
 record ReplaySources(Site site, Workspace workspace, Snapshots snapshots, List<Source> stored, Moment until) {
@@ -47,11 +46,9 @@ record ReplaySources(Site site, Workspace workspace, Snapshots snapshots, List<S
     Optional<Source> addTo(Candidate snapshot) throws IOException {
         ChangeFiles files = snapshots.changesOf(snapshot.version().cluster().orElseThrow());
         Path directory = Files.createDirectories(workspace.file("changes"));
-        AtomicReference<Optional<FetchedChanges>> result = new AtomicReference<>(Optional.empty());
-        site.progress("Reading the recorded changes")
-                .during(() -> result.set(Optional.of(FetchedChanges.from(
-                        files, snapshot.version().revision(), until, bases().horizon(snapshot, until), directory))));
-        FetchedChanges fetched = result.get().orElseThrow();
+        FetchedChanges fetched = site.progress("Reading the recorded changes")
+                .during(() -> FetchedChanges.from(
+                        files, snapshot.version().revision(), until, bases().horizon(snapshot, until), directory));
         if (!fetched.wereRecorded()
                 && fetched.stop().isEmpty()
                 && until.revision().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.datadir.ReplaceableData;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.ClusterTag;
@@ -8,7 +9,6 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
-import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Candidate;
@@ -83,27 +83,20 @@ public final class Restore implements Closeable {
         }
     }
 
-    /**
-     * Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token.
-     *
-     * @param log the directory of the write-ahead log, if it is not in the data directory
-     */
-    public record Target(Path dataDirectory, Optional<Path> log, Path peersFile, Policy policy) {}
+    /** Where the restored data goes. The policy gives the new member its peer URL, and its cluster a token. */
+    public record Target(Path dataDirectory, ReplaceableData present, Policy policy) {}
 
     private final Site site;
     private final RestorePlanner planner;
     private final Workspace workspace;
     private final RestoredData data;
-    private final StartLock lock;
     private final Request request;
 
     public Restore(Site site, EtcdTool tool, Target target, Request request) {
         this.site = site;
-        this.data = new RestoredData(target.dataDirectory(), target.log());
+        this.data = new RestoredData(target.dataDirectory(), target.present());
         this.workspace = data.workspace();
         this.planner = new RestorePlanner(site, tool, data, workspace, target.policy(), request);
-        // Keeps other runs of this program from deciding how etcd starts.
-        this.lock = new StartLock(target.peersFile());
         this.request = request;
     }
 
@@ -130,7 +123,7 @@ public final class Restore implements Closeable {
                     ? resume(interrupted)
                     : begin((RestorePlan.Begin) plan);
         } finally {
-            lock.release();
+            site.unlock();
         }
     }
 
@@ -258,7 +251,7 @@ public final class Restore implements Closeable {
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
-            site.saveReplaced(serving.get(), seen, data.replacedFile());
+            site.saveReplaced(serving.get(), seen, data.replacedFile(site.now()));
         }
     }
 
@@ -269,18 +262,18 @@ public final class Restore implements Closeable {
     }
 
     private void place(ClusterId restored, Node self) throws CommandFailed, IOException {
-        data.setOldAside().ifPresent(path -> site.say("The data that was on this node is kept in " + path));
+        data.setOldAside(site.now()).ifPresent(path -> site.say("The data that was on this node is kept in " + path));
         awaitOthers(restored, self);
         data.putInPlace(self.id());
         site.say("The restored data is in place; etcd starts with it now");
         // From here on etcd's unit may start it.
-        lock.release();
+        site.unlock();
         finish(restored);
     }
 
     private void takeLock() throws CommandFailed {
         Instant deadline = site.now().plus(request.timeout());
-        while (!lock.tryTake()) {
+        while (!site.tryLock()) {
             pause(
                     deadline,
                     "another etcd-aws process on this node holds the lock. Run this again when it has finished");
@@ -390,11 +383,6 @@ public final class Restore implements Closeable {
         if (site.now().isAfter(deadline)) {
             throw new CommandFailed(ExitCode.TIMED_OUT, why);
         }
-        try {
-            site.sleep(PAUSE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailed(ExitCode.TIMED_OUT, "interrupted; run the command again to finish");
-        }
+        site.sleep(PAUSE);
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.datadir.ReplaceableData;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
@@ -37,14 +38,14 @@ final class RestoredData {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path directory;
-    private final EtcdData etcdData;
+    private final ReplaceableData etcdData;
     private Optional<Path> kept = Optional.empty();
 
     private boolean created;
 
-    RestoredData(Path directory, Optional<Path> log) {
+    RestoredData(Path directory, ReplaceableData etcdData) {
         this.directory = directory.toAbsolutePath().normalize();
-        this.etcdData = new EtcdData(directory, EtcdData.Origin.SETTING, log);
+        this.etcdData = etcdData;
     }
 
     Workspace workspace() {
@@ -135,9 +136,9 @@ final class RestoredData {
     }
 
     /** Where a snapshot of the replaced cluster is kept if there is no other place. */
-    Path replacedFile() {
-        return directory.resolve("replaced-"
-                + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".db");
+    Path replacedFile(Instant now) {
+        return directory.resolve(
+                "replaced-" + now.truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".db");
     }
 
     Path presentDatabase() {
@@ -165,7 +166,7 @@ final class RestoredData {
      *
      * @return where it is kept now; empty if there was none
      */
-    Optional<Path> setOldAside() throws IOException {
+    Optional<Path> setOldAside(Instant now) throws IOException {
         if (!Files.exists(directory.resolve("member"), LinkOption.NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
@@ -173,7 +174,7 @@ final class RestoredData {
             throw new IOException(
                     "cannot find the process of etcd; stop etcd on this node, then run the command again");
         }
-        kept = Optional.of(etcdData.setAside(Instant.now()));
+        kept = Optional.of(etcdData.setAside(now));
         return kept;
     }
 

@@ -18,7 +18,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     /** The etcd of this node must not be killed for lack of memory. */
-    static void requireMemory(long size) throws IOException, Skipped {
+    public static void requireMemory(long size) throws IOException, Skipped {
         long memory = availableMemory();
         if (memory < size / 2 + SPARE_BYTES) {
             throw new Skipped("only " + Describe.megabytes(memory) + " of memory are available, and "

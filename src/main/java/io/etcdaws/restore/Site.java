@@ -4,6 +4,7 @@ import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.SnapshotStore;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** What a restore needs from AWS, the peers and the operator. All methods block. */
+/** What a restore needs from AWS, the peers, this machine and the operator. All methods block. */
 public interface Site {
     /** Observes the group, its peers and this node as they are now. */
     Observation observe() throws CommandFailed;
@@ -40,6 +41,14 @@ public interface Site {
     SnapshotStore store(URI location, Observation observation);
 
     InputStream standardInput();
+
+    /** Takes the lock that keeps other runs of this program from deciding how etcd starts, if it is free. */
+    boolean tryLock();
+
+    void unlock();
+
+    /** See {@link ScratchEtcd#requireMemory}. */
+    void requireMemory(long size) throws IOException, Drill.Skipped;
 
     /** See {@link ScratchEtcd#serve}. */
     void serveInScratch(Path dataDirectory) throws IOException, Drill.Skipped;
@@ -66,7 +75,7 @@ public interface Site {
         return Instant.now();
     }
 
-    default void sleep(Duration time) throws InterruptedException {
-        Thread.sleep(time.toMillis());
+    default void sleep(Duration time) {
+        Threads.sleep(time);
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.undo;
 
 import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.ChangeFile;
@@ -27,7 +28,7 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
     private record Known(long revision, Instant at) {}
 
     /** The present revision was read after that time. */
-    public long revisionAt(Instant time, long present) throws IOException, CommandFailed, InterruptedException {
+    public long revisionAt(Instant time, long present) throws IOException, CommandFailed {
         Backup from = backup.orElseThrow(() -> new CommandFailed(
                 ExitCode.CONFIGURATION,
                 "--at requires recorded changes, because etcd knows no times, but " + Backup.NO_LOCATION
@@ -57,7 +58,7 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
             if (waited.isZero()) {
                 progress.accept("waiting until the latest changes are recorded");
             }
-            Thread.sleep(PAUSE.toMillis());
+            Threads.sleep(PAUSE);
         }
     }
 

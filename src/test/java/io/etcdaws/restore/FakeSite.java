@@ -47,7 +47,7 @@ final class FakeSite implements Site {
     private final Path data;
     private boolean complete = true;
     private Instant now = Instant.now();
-    private Instant clock = Instant.EPOCH;
+    private Instant clock = now;
     String said = "";
     String tag = "c1";
     Optional<Snapshots> snapshots = Optional.empty();
@@ -148,6 +148,17 @@ final class FakeSite implements Site {
     public Replay replay(EtcdTool tool) throws IOException {
         throw new IOException("this site has no etcd");
     }
+
+    @Override
+    public boolean tryLock() {
+        return true;
+    }
+
+    @Override
+    public void unlock() {}
+
+    @Override
+    public void requireMemory(long size) {}
 
     @Override
     public void serveInScratch(Path dataDirectory) throws IOException {

@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import io.etcdaws.Samples;
 import io.etcdaws.changes.FetchedChangesTest;
 import io.etcdaws.config.SnapshotLocations;
+import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.SnapshotId;
@@ -100,8 +101,10 @@ class RestoreTest {
     }
 
     private void restore(String source, boolean dryRun) throws CommandFailed, IOException {
-        Target target =
-                new Target(data, Optional.empty(), directory.resolve("peers"), Samples.policy(Role.MEMBER, false));
+        Target target = new Target(
+                data,
+                new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
+                Samples.policy(Role.MEMBER, false));
         Request request =
                 new Request(source, SnapshotLocations.parse(source), until, replace, acceptsLoss, true, TIMEOUT);
         try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
