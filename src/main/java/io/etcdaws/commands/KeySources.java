@@ -13,6 +13,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.Snapshots;
@@ -47,7 +48,7 @@ record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scra
         if (etcd.isEmpty() && backup.isEmpty()) {
             throw noCluster(seen);
         }
-        Scratch scratch = new Scratch(Scratch.USUAL_PARENT);
+        Scratch scratch = new Scratch(ScratchDirectory.ON_DISK);
         session.atEnd(scratch);
         return new KeySources(etcd, backup, scratch, seen);
     }

@@ -1,20 +1,26 @@
 package io.etcdaws.restore;
 
 import com.google.gson.JsonParser;
+import io.etcdaws.os.ChildProcess;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or {@code etcdctl} before etcd 3.5. */
-public record EtcdTool(Path program) {
+public record EtcdTool(Path program, Duration limit) {
+    /** The limit is enough for a large database on a slow disk. */
+    public EtcdTool(Path program) {
+        this(program, Duration.ofHours(1));
+    }
+
     /** The identity of a restored member. The token is that of its cluster. */
     record NewMember(String name, String peerUrl, String token) {}
 
@@ -110,9 +116,11 @@ public record EtcdTool(Path program) {
     private String run(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
-        Process process = process(command).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        if (process.onExit().join().exitValue() == 0) {
+        ChildProcess.Ended ended = ChildProcess.start(process(command))
+                .guarded()
+                .await(limit, "Check the disk and the memory of this node, or use another node");
+        String said = ended.output().strip();
+        if (ended.exitCode() == 0) {
             return said;
         }
         throw new Failed(program, ToolOutput.reason(said));

@@ -7,6 +7,8 @@ import io.etcdaws.model.Address;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
+import io.etcdaws.os.AtExit;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Snapshot;
@@ -26,19 +28,17 @@ import java.util.function.Function;
  * @param endpoint where the member at an address is asked
  */
 public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endpoint) implements Drill {
-    /** On a disk, unlike {@code /tmp}, which may be in memory. */
-    private static final Path SCRATCH = Path.of("/var/tmp");
 
     static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     @Override
     public String run(Snapshots snapshots, Snapshot snapshot, Observation seen) throws IOException, Skipped {
-        requireSpace(snapshot.size());
-        Instant start = Instant.now();
-        // Asked first: the cluster may delete this part of its history at any time.
-        LiveHashes live = new LiveHashes(new Comparer(client, endpoint), seen, snapshot, snapshot.revision());
-        Path directory = Files.createTempDirectory(SCRATCH, "etcd-aws-drill-");
-        try {
+        try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.ON_DISK)) {
+            requireSpace(snapshot.size());
+            Instant start = Instant.now();
+            // Asked first: the cluster may delete this part of its history at any time.
+            LiveHashes live = new LiveHashes(new Comparer(client, endpoint), seen, snapshot, snapshot.revision());
+            Path directory = scratch.path();
             Path file = directory.resolve("snapshot.db");
             try (InputStream data = snapshots.open(snapshot)) {
                 Files.copy(data, file);
@@ -47,19 +47,19 @@ public record LocalDrill(HttpEtcdClient client, Function<Address, Endpoint> endp
             String took = Describe.duration(Duration.between(start, Instant.now()));
             String report = live.confirm(restored, "snapshot " + snapshot.id() + " was restored in " + took);
             Files.delete(file);
-            RestoredData.delete(directory.resolve("data"));
+            ScratchDirectory.deleteTree(directory.resolve("data"));
             ReplayDrill changes = new ReplayDrill(Replay.withInstalledEtcd(tool(), client), snapshots, directory);
             return report + changes.around(snapshot).map(found -> ". " + found).orElse("");
         } finally {
-            RestoredData.delete(directory);
+            AtExit.cancelIfBegun();
         }
     }
 
     private void requireSpace(long size) throws IOException, Skipped {
-        long disk = Files.getFileStore(SCRATCH).getUsableSpace();
+        long disk = Files.getFileStore(ScratchDirectory.ON_DISK).getUsableSpace();
         if (disk < 2 * size + SPARE_BYTES) {
-            throw new Skipped(SCRATCH + " has only " + Describe.megabytes(disk) + " of free space, and "
-                    + Describe.megabytes(2 * size + SPARE_BYTES) + " are needed");
+            throw new Skipped(ScratchDirectory.ON_DISK + " has only " + Describe.megabytes(disk)
+                    + " of free space, and " + Describe.megabytes(2 * size + SPARE_BYTES) + " are needed");
         }
         ScratchEtcd.requireMemory(size);
     }

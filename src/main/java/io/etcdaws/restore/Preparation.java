@@ -4,6 +4,7 @@ import io.etcdaws.changes.FetchedChanges;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Policy;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.RestoredRevision;
@@ -65,7 +66,7 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
         try {
             return replay(source, changes, findings);
         } catch (DamagedSnapshot | TooLate e) {
-            RestoredData.delete(workspace.file("snapshot"));
+            ScratchDirectory.deleteTree(workspace.file("snapshot"));
             Optional<Source> earlier = changes.fromEarlierSnapshot();
             if (earlier.isEmpty()) {
                 throw e;
@@ -126,10 +127,10 @@ record Preparation(Site site, EtcdTool tool, Workspace workspace, Policy policy,
                 site.serveInScratch(copy);
                 return copy;
             });
-            RestoredData.delete(copy);
+            ScratchDirectory.deleteTree(copy);
             return "The etcd of this node has served a copy of this data";
         } catch (Drill.Skipped e) {
-            RestoredData.delete(workspace.file("trial"));
+            ScratchDirectory.deleteTree(workspace.file("trial"));
             return "It is not proven that etcd serves this data, because " + e.getMessage();
         } catch (IOException e) {
             String from = source.etcdVersion()

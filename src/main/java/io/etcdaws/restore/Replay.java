@@ -7,6 +7,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.protobuf.ProtobufReader;
 import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.DamagedSnapshot;
@@ -73,7 +74,7 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
             lastEntry = log.finish(hash);
         }
         ReplayProof proof = apply(directory, lastEntry, database, changes.revision(), hash);
-        RestoredData.delete(directory.resolve("member/wal"));
+        ScratchDirectory.deleteTree(directory.resolve("member/wal"));
         return new Result(database, from, changes.revision(), proof);
     }
 

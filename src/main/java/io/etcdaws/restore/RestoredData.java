@@ -6,6 +6,7 @@ import io.etcdaws.files.LimitedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class RestoredData {
      */
     ClusterId begin(Path prepared, String request, boolean goesBack) throws IOException {
         Path target = workFile("data");
-        delete(target);
+        ScratchDirectory.deleteTree(target);
         Files.move(prepared, target, StandardCopyOption.ATOMIC_MOVE);
         Files.writeString(workFile(REQUEST), request);
         Files.writeString(workFile(GOES_BACK), goesBack ? request : "");
@@ -201,19 +202,7 @@ final class RestoredData {
     /** Deletes what was only made for the restore. The workspaces of other runs stay. */
     void cleanUp() throws IOException {
         for (String name : List.of("data", REQUEST, GOES_BACK)) {
-            delete(directory.resolve(WORK).resolve(name));
-        }
-    }
-
-    /** Deletes a file or a directory with its content, if it exists. */
-    static void delete(Path path) throws IOException {
-        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+            ScratchDirectory.deleteTree(directory.resolve(WORK).resolve(name));
         }
     }
 }

@@ -2,6 +2,9 @@ package io.etcdaws.restore;
 
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.os.AtExit;
+import io.etcdaws.os.ChildProcess;
+import io.etcdaws.os.Threads;
 import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The installed etcd with a data directory, where only this machine can reach it. Closing kills it. */
 final class ScratchProcess implements AutoCloseable {
@@ -23,7 +27,7 @@ final class ScratchProcess implements AutoCloseable {
     /** Another process may take a free port before etcd listens on it. */
     private static final int ATTEMPTS = 3;
 
-    private record Started(Process process, Endpoint endpoint) {}
+    private record Started(ChildProcess etcd, Endpoint endpoint) {}
 
     private interface Start {
         Started withFreePorts() throws IOException;
@@ -92,9 +96,9 @@ final class ScratchProcess implements AutoCloseable {
                 EtcdTool.process(command).redirectOutput(logOf(data).toFile());
         // The data does not outlive a crash anyway. A variable, because a version without the option ignores it.
         builder.environment().put("ETCD_UNSAFE_NO_FSYNC", "true");
-        Process process = builder.start();
-        preferAsVictim(process);
-        return new Started(process, etcd);
+        ChildProcess child = ChildProcess.start(builder).guarded();
+        preferAsVictim(child.process());
+        return new Started(child, etcd);
     }
 
     /** If memory runs out, Linux kills this process and not the etcd of this node. */
@@ -123,22 +127,18 @@ final class ScratchProcess implements AutoCloseable {
      * @param failure what it means if etcd ends or the time is up. etcd's own reason is added
      */
     void await(BooleanSupplier condition, Duration limit, String failure) throws IOException {
-        long began = System.nanoTime();
+        Supplier<Duration> waited = Threads.stopwatch();
         while (!condition.getAsBoolean()) {
-            if (!started.process().isAlive() || System.nanoTime() - began > limit.toNanos()) {
+            if (!started.etcd().process().isAlive() || waited.get().compareTo(limit) > 0) {
                 failOrStartAgain(failure);
             }
-            try {
-                Thread.sleep(POLL.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
+            Threads.sleep(POLL);
         }
     }
 
     private void failOrStartAgain(String failure) throws IOException {
-        Process process = started.process();
+        AtExit.cancelIfBegun();
+        Process process = started.etcd().process();
         boolean ended = !process.isAlive();
         String reason = ended && process.exitValue() == KILLED
                 ? "it was killed, probably for lack of memory"
@@ -147,11 +147,12 @@ final class ScratchProcess implements AutoCloseable {
             throw new IOException(failure + ": " + reason);
         }
         attempts++;
+        close();
         started = start.withFreePorts();
     }
 
     @Override
     public void close() {
-        started.process().destroyForcibly().onExit().join();
+        started.etcd().close();
     }
 }

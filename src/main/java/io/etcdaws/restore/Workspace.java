@@ -1,49 +1,34 @@
 package io.etcdaws.restore;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The directory in which one run fetches and tries data. It is on etcd's disk, so that only a rename is left. Closing it deletes it. */
 final class Workspace implements Closeable {
-    private static final String PREFIX = "run-";
 
     /** For the logs of two etcds, and so that the etcd of this node can go on. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
     private final Path parent;
-    private final Path directory;
+    private Optional<ScratchDirectory> directory = Optional.empty();
 
     Workspace(Path parent) {
         this.parent = parent;
-        this.directory = parent.resolve(PREFIX + ProcessHandle.current().pid());
     }
 
     Path file(String name) throws IOException {
-        if (!Files.exists(directory)) {
-            deleteAbandoned();
+        if (directory.isEmpty()) {
+            directory = Optional.of(ScratchDirectory.in(Files.createDirectories(parent)));
         }
-        return Files.createDirectories(directory).resolve(name);
-    }
-
-    /** A run that was killed may have left gigabytes. */
-    private void deleteAbandoned() throws IOException {
-        try (DirectoryStream<Path> runs =
-                Files.newDirectoryStream(Files.createDirectories(parent), PREFIX + "[0-9]*")) {
-            for (Path run : runs) {
-                String pid = String.valueOf(run.getFileName()).substring(PREFIX.length());
-                if (pid.matches("[0-9]{1,9}")
-                        && ProcessHandle.of(Long.parseLong(pid)).isEmpty()) {
-                    RestoredData.delete(run);
-                }
-            }
-        }
+        return directory.get().path().resolve(name);
     }
 
     /** The largest database that fits. A restore needs it twice at a time. */
@@ -77,7 +62,9 @@ final class Workspace implements Closeable {
 
     @Override
     public void close() throws IOException {
-        RestoredData.delete(directory);
+        if (directory.isPresent()) {
+            directory.get().close();
+        }
         try {
             Files.deleteIfExists(parent);
         } catch (DirectoryNotEmptyException e) {

@@ -1,6 +1,7 @@
 package io.etcdaws.undo;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.ScratchDirectory;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -10,24 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory that only this user can read, for what does not fit into memory. It is deleted at the end, also after Ctrl-C. */
+/** Scratch space for what does not fit into memory. */
 public final class Scratch implements Closeable {
-    /** On a disk, unlike {@code /tmp}, which may be in memory. */
-    public static final Path USUAL_PARENT = Path.of("/var/tmp");
 
     /** The disk may be etcd's. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
-    private final Path directory;
+    private final Path parent;
+    private final ScratchDirectory directory;
     private final List<ScratchFile> files = new ArrayList<>();
 
     public Scratch(Path parent) throws IOException {
-        directory = Files.createTempDirectory(parent, "etcd-aws-undo-");
-        Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+        directory = ScratchDirectory.in(parent);
+        this.parent = parent;
     }
 
     Path directory() {
-        return directory;
+        return directory.path();
     }
 
     ScratchFile newFile() throws IOException {
@@ -37,9 +37,9 @@ public final class Scratch implements Closeable {
     }
 
     void requireSpace(long bytes) throws IOException {
-        long free = Files.getFileStore(directory).getUsableSpace();
+        long free = Files.getFileStore(parent).getUsableSpace();
         if (free < bytes + SPARE_BYTES) {
-            throw new IOException(directory.getParent() + " has only " + Describe.megabytes(free)
+            throw new IOException(parent + " has only " + Describe.megabytes(free)
                     + " of free space, and " + Describe.megabytes(bytes + SPARE_BYTES)
                     + " are needed. Free some space, or use another node");
         }
@@ -47,17 +47,12 @@ public final class Scratch implements Closeable {
 
     /** Deletes what was downloaded. */
     void clear() {
-        Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).forEach(File::delete);
-    }
-
-    private void delete() {
-        clear();
-        directory.toFile().delete();
+        Stream.ofNullable(directory().toFile().listFiles()).flatMap(Stream::of).forEach(File::delete);
     }
 
     @Override
     public void close() throws IOException {
-        delete();
+        directory.close();
         for (ScratchFile file : files) {
             file.close();
         }
