@@ -29,13 +29,18 @@ import java.util.stream.Stream;
  * @param lock the lock for membership changes, if held
  */
 record ClusterState(
-        ClusterId cluster, List<Member> members, List<Member> voters, Set<MemberId> removed, Optional<Held> lock) {
+        ClusterId cluster,
+        List<Member> members,
+        List<Member> voters,
+        Set<MemberId> removed,
+        Optional<Held> lock,
+        Keys keys) {
     /** A held lock. The handle identifies its lease, which expires at {@code until}. */
     record Held(String holder, String handle, long until) {}
 
     /** A state without removed members or a lock. */
     static ClusterState of(ClusterId cluster, Stream<Member> members) {
-        return new ClusterState(cluster, List.of(), List.of(), Set.of(), Optional.empty())
+        return new ClusterState(cluster, List.of(), List.of(), Set.of(), Optional.empty(), Keys.EMPTY)
                 .withMembers(members, Set.of());
     }
 
@@ -122,10 +127,14 @@ record ClusterState(
 
     private ClusterState withMembers(Stream<Member> changed, Set<MemberId> gone) {
         List<Member> all = changed.sorted(Comparator.comparing(Member::id)).toList();
-        return new ClusterState(cluster, all, all.stream().filter(Member::voter).toList(), gone, lock);
+        return new ClusterState(cluster, all, all.stream().filter(Member::voter).toList(), gone, lock, keys);
     }
 
     ClusterState withLock(Optional<Held> held) {
-        return new ClusterState(cluster, members, voters, removed, held);
+        return new ClusterState(cluster, members, voters, removed, held, keys);
+    }
+
+    ClusterState withKeys(Keys changed) {
+        return new ClusterState(cluster, members, voters, removed, lock, changed);
     }
 }

@@ -178,9 +178,13 @@ final class EtcdApi {
         return etcd.propose(process, Optional.empty(), release, until).thenRun(() -> {});
     }
 
-    /** Writes a key; completes with the entry that holds it once that is committed. */
-    CompletableFuture<Entry> put(SimulatedEtcd process) {
-        return etcd.propose(process, Optional.empty(), UnaryOperator.identity(), etcd.time.now() + WRITE_TIMEOUT);
+    /** Changes the keys; completes with the entry that holds it once that is committed. */
+    CompletableFuture<Entry> write(SimulatedEtcd process, UnaryOperator<Keys> change) {
+        return etcd.propose(
+                process,
+                Optional.empty(),
+                state -> state.withKeys(change.apply(state.keys())),
+                etcd.time.now() + WRITE_TIMEOUT);
     }
 
     private static <T> CompletableFuture<T> refuse(Kind kind, String message) {

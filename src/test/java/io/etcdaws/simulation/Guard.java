@@ -108,6 +108,15 @@ public enum Guard {
         }
     }
 
+    /** Lets work on another thread share the guards of this one. */
+    static Runnable asHere(Runnable work) {
+        State here = STATE.get();
+        return () -> {
+            STATE.set(here);
+            work.run();
+        };
+    }
+
     /** Runs an action with these guards switched off in this thread. */
     static <T> T without(Set<Guard> guards, Supplier<T> action) {
         STATE.get().off.addAll(guards);

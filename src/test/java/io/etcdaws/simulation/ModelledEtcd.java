@@ -81,7 +81,7 @@ final class ModelledEtcd extends CalibratedEtcd implements EtcdModel.Watcher {
 
     @Override
     String write(int via) {
-        CompletableFuture<Entry> answer = api.put(running(via));
+        CompletableFuture<Entry> answer = api.write(running(via), keys -> keys.write(Map.of("key", "value")));
         pass(4_000);
         return answer.isDone() ? "done" : "fails";
     }

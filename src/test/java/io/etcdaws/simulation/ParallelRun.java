@@ -56,6 +56,7 @@ final class ParallelRun {
                     failed.put(seed, violation.get());
                 }
             }
+            processorSeconds.add(actors.fibers.processorNanos() / 1e9);
         }
         processorSeconds.add(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e9);
     }

@@ -59,7 +59,6 @@ final class Program {
     static final Duration REMOVE_AFTER = Duration.ofSeconds(20);
     static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(90);
     static final Duration LEARNER_TIMEOUT = Duration.ofSeconds(40);
-    private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     private static final PeersFileSettings FILE_SETTINGS = Defaults.PEERS_FILE
             .with("path", Path.of("/etc/sysconfig/etcd-peers"))
@@ -179,7 +178,7 @@ final class Program {
 
     /** The wall clock, which may jump at any time. */
     private Instant wallClock() {
-        return EPOCH.plusMillis(machine.wallAhead + world.time.now());
+        return world.time.instant().plusMillis(machine.wallAhead);
     }
 
     /** The monotonic clock. */
@@ -267,7 +266,7 @@ final class Program {
         if (alive) {
             alive = false;
             unlock();
-            world.time.resume(process);
+            world.actors.fibers.kill(process);
             world.actors.stop(actor);
         }
     }

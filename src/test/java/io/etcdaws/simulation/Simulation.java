@@ -7,6 +7,7 @@ import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerUrl;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One schedule: a group of machines, each with the real program and a modelled etcd, from the first instance's launch
- * until all faults have stopped and the group has converged. Everything happens on one thread, and in the same way each
+ * until all faults have stopped and the group has converged. One thing happens at a time, and in the same way each
  * time.
  */
 final class Simulation implements EtcdModel.Watcher {
@@ -56,6 +56,8 @@ final class Simulation implements EtcdModel.Watcher {
     final EtcdApi api;
     final AwsModel aws = new AwsModel(this);
     final HookModel hooks = new HookModel(this);
+    final StoreModel store = new StoreModel(this);
+    final Clients clients;
     final Launcher launcher;
     final Coverage coverage;
     final Recovery recovery = new Recovery(this);
@@ -107,6 +109,7 @@ final class Simulation implements EtcdModel.Watcher {
         this.network = new Network(time);
         this.calls = new CallFaults(time, random);
         this.etcd = new EtcdModel(time, network, random, plan.version(), this);
+        this.clients = new Clients(this, plan.seed());
         this.api = new EtcdApi(etcd);
         this.launcher = new Launcher(etcd, this::resolve);
     }
@@ -130,6 +133,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     private Optional<Violation> run() {
+        Runnable realThreads = Threads.use(actors.fibers);
         try {
             begin();
             int events = 0;
@@ -143,6 +147,7 @@ final class Simulation implements EtcdModel.Watcher {
         } finally {
             aws.machines().forEach(machine -> List.copyOf(machine.programs).forEach(Program::die));
             actors.clear();
+            realThreads.run();
             coverage.schedules.increment();
         }
     }
@@ -498,9 +503,7 @@ final class Simulation implements EtcdModel.Watcher {
                 .filter(process -> process.serves() && !strays.contains(process.disk.cluster))
                 .toList();
         if (!serving.isEmpty()) {
-            SimulatedEtcd via = serving.get(random.nextInt(serving.size()));
-            CompletionStage<Entry> written = api.put(via);
-            written.thenAccept(entry -> each(invariant -> invariant.acknowledged(entry)));
+            clients.write(serving.get(random.nextInt(serving.size())));
         }
         time.after(WRITE_EVERY / 2 + random.nextLong(WRITE_EVERY), this::write);
     }

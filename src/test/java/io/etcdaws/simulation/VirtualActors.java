@@ -40,6 +40,7 @@ final class VirtualActors implements AutoCloseable {
 
     private final ActorSystem<Task> system;
     final VirtualTime time;
+    final Fibers fibers;
     private final List<ActorRef<?>> actors = new ArrayList<>();
     private final ClassLoader loader = VirtualActors.class.getClassLoader();
 
@@ -55,13 +56,14 @@ final class VirtualActors implements AutoCloseable {
                         .withClassloader(loader)
                         .withConfig(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load(loader))));
         time = ((VirtualScheduler) Adapter.toClassic(system).scheduler()).time;
+        fibers = new Fibers(time);
         time.drain();
     }
 
     /** Starts an actor as part of the process, before any other event runs. */
     ActorRef<?> start(Behavior<?> behavior, VirtualTime.Stoppable process) {
         List<ActorRef<?>> started = new ArrayList<>();
-        time.as(process, () -> system.tell(context -> started.add(context.spawnAnonymous(behavior))));
+        system.tell(context -> time.as(process, () -> started.add(context.spawnAnonymous(behavior))));
         time.drain();
         actors.addAll(started);
         return started.get(0);
@@ -76,12 +78,13 @@ final class VirtualActors implements AutoCloseable {
     /** Stops all actors and resets the time. */
     void clear() {
         List.copyOf(actors).forEach(this::stop);
+        fibers.killAll();
         time.reset();
     }
 
     @Override
     public void close() {
         system.terminate();
-        time.drain();
+        fibers.close();
     }
 }

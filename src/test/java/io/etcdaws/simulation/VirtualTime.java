@@ -1,5 +1,6 @@
 package io.etcdaws.simulation;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -16,15 +17,17 @@ final class VirtualTime {
     /** A moment long before the beginning. */
     static final long NEVER = Long.MIN_VALUE / 2;
 
+    static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
     private static final Comparator<Event> IN_ORDER =
             Comparator.<Event>comparingLong(event -> event.at).thenComparingLong(event -> event.number);
 
     /** Owns the events that belong to no process. It is never stopped. */
-    private static final Stoppable WORLD = new Stoppable();
+    private final Stoppable world = new Stoppable();
 
     private final Queue<Task> ready = new ArrayDeque<>();
     private final PriorityQueue<Event> events = new PriorityQueue<>(IN_ORDER);
-    private Stoppable running = WORLD;
+    private Stoppable running = world;
     private long now;
     private long numbers;
 
@@ -32,6 +35,9 @@ final class VirtualTime {
     static final class Stoppable {
         private final Queue<Runnable> held = new ArrayDeque<>();
         private boolean stopped;
+
+        /** See {@link Fibers#kill}. */
+        boolean killed;
 
         boolean stopped() {
             return stopped;
@@ -73,9 +79,14 @@ final class VirtualTime {
         return now;
     }
 
+    /** The true time. The clocks of the nodes and of the store differ from it. */
+    Instant instant() {
+        return EPOCH.plusMillis(now);
+    }
+
     /** Schedules an action that belongs to no process. */
     Event after(long millis, Runnable action) {
-        return at(now + millis, WORLD, action);
+        return at(now + millis, world, action);
     }
 
     /** Schedules an action for the current process. */
@@ -91,7 +102,16 @@ final class VirtualTime {
 
     /** Queues an action for the current process. */
     void execute(Runnable action) {
-        ready.add(new Task(running, action));
+        execute(running, action);
+    }
+
+    void execute(Stoppable whose, Runnable action) {
+        ready.add(new Task(whose, action));
+    }
+
+    /** The current process. */
+    Stoppable running() {
+        return running;
     }
 
     /** Runs an action in a process, now or when the process resumes. */
@@ -151,6 +171,7 @@ final class VirtualTime {
     void reset() {
         drain();
         events.clear();
+        world.killed = false;
         now = 0;
         numbers = 0;
     }

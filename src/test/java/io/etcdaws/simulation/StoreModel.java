@@ -1,0 +1,127 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.os.Threads;
+import io.etcdaws.snapshot.SnapshotStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Models the bucket. It has a clock of its own, and may refuse, be slow, or hang. */
+final class StoreModel {
+    final TreeMap<String, byte[]> files = new TreeMap<>();
+
+    /** How far its clock is ahead, in milliseconds. */
+    long clockAhead;
+
+    /** How long each call takes, in milliseconds. */
+    long delay;
+
+    /** No call is answered before this moment. */
+    long hangsUntil;
+
+    private final Simulation world;
+
+    StoreModel(Simulation world) {
+        this.world = world;
+    }
+
+    Instant now() {
+        return world.time.instant().plusMillis(clockAhead);
+    }
+
+    /** The store as a fiber sees it. It runs {@code called} before each call, which may kill or pause the process. */
+    SnapshotStore port(Runnable called) {
+        return new Access(() -> {
+            called.run();
+            Threads.sleep(Duration.ofMillis(Math.max(delay, hangsUntil - world.time.now())));
+            if (world.calls.bucketFails) {
+                throw new IOException("the store refuses");
+            }
+        });
+    }
+
+    /** The store without faults and delays, for invariants. */
+    SnapshotStore direct() {
+        return new Access(() -> {});
+    }
+
+    private interface Gate {
+        void pass() throws IOException;
+    }
+
+    private final class Access implements SnapshotStore {
+        private final Gate gate;
+
+        Access(Gate gate) {
+            this.gate = gate;
+        }
+
+        @Override
+        public List<String> list(String prefix) throws IOException {
+            gate.pass();
+            return List.copyOf(
+                    files.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
+        }
+
+        @Override
+        public InputStream open(String name) throws IOException {
+            gate.pass();
+            byte[] content = files.get(name);
+            if (content == null) {
+                throw new NoSuchFileException(name);
+            }
+            return new ByteArrayInputStream(content);
+        }
+
+        @Override
+        public Upload create(String name) {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            return new Upload() {
+                @Override
+                public void write(byte[] bytes, int from, int length) {
+                    content.write(bytes, from, length);
+                }
+
+                @Override
+                public boolean commit() throws IOException {
+                    gate.pass();
+                    boolean isNew = files.putIfAbsent(name, content.toByteArray()) == null;
+                    if (isNew) {
+                        world.note("store", "has " + name);
+                    }
+                    // The file stays even if the answer is lost.
+                    gate.pass();
+                    return isNew;
+                }
+            };
+        }
+
+        @Override
+        public Instant tryToWrite() throws IOException {
+            gate.pass();
+            return now();
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            gate.pass();
+            if (files.remove(name) != null) {
+                world.note("store", "deletes " + name);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "s3://bucket";
+        }
+
+        @Override
+        public void close() {}
+    }
+}
