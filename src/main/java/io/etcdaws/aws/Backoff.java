@@ -2,7 +2,10 @@ package io.etcdaws.aws;
 
 import io.etcdaws.model.Describe;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The pause before a retry: random, below a limit that doubles with every failure ("full jitter"), so that nodes do not
@@ -17,6 +20,19 @@ record Backoff(Duration base, Duration max) {
 
     /** How much higher the limit is after throttling. */
     private static final int THROTTLING_FACTOR = 4;
+
+    private static final Logger log = LoggerFactory.getLogger(Backoff.class);
+
+    /** Chooses and logs the pause after so many failures. Empty if another attempt cannot help, or none is left. */
+    static Optional<Duration> beforeRetry(AwsSettings settings, int failures, AwsFailure last, RandomGenerator random) {
+        if (!last.retryable() || failures >= settings.maxAttempts()) {
+            return Optional.empty();
+        }
+        Duration wait = new Backoff(settings.backoffBase(), settings.backoffMax())
+                .after(failures, last.kind() == AwsFailure.Kind.THROTTLED, random);
+        log.info("{}", describe(last, wait));
+        return Optional.of(wait);
+    }
 
     Duration after(int failures, boolean throttled, RandomGenerator random) {
         long first = throttled ? base.toMillis() * THROTTLING_FACTOR : base.toMillis();

@@ -1,7 +1,5 @@
 package io.etcdaws.aws;
 
-import io.etcdaws.aws.AwsFailure.Kind;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -9,8 +7,6 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes calls for an actor, and repeats them while that may help. All callbacks run in the actor.
@@ -23,7 +19,6 @@ record Retrier<M>(
         Function<Runnable, M> toMessage,
         AwsSettings settings,
         RandomGenerator random) {
-    private static final Logger log = LoggerFactory.getLogger(Retrier.class);
 
     <T> void call(Supplier<CompletionStage<T>> call, Consumer<T> answered, Consumer<AwsFailure> failed) {
         attempt(1, call, answered, failed);
@@ -40,15 +35,11 @@ record Retrier<M>(
 
     private <T> void attempt(
             int number, Supplier<CompletionStage<T>> call, Consumer<T> answered, Consumer<AwsFailure> failed) {
-        callOnce(call, answered, failure -> {
-            if (!failure.retryable() || number >= settings.maxAttempts()) {
-                failed.accept(failure);
-                return;
-            }
-            Backoff backoff = new Backoff(settings.backoffBase(), settings.backoffMax());
-            Duration wait = backoff.after(number, failure.kind() == Kind.THROTTLED, random);
-            log.info("{}", Backoff.describe(failure, wait));
-            timers.startSingleTimer(toMessage.apply(() -> attempt(number + 1, call, answered, failed)), wait);
-        });
+        M next = toMessage.apply(() -> attempt(number + 1, call, answered, failed));
+        callOnce(
+                call,
+                answered,
+                failure -> Backoff.beforeRetry(settings, number, failure, random)
+                        .ifPresentOrElse(wait -> timers.startSingleTimer(next, wait), () -> failed.accept(failure)));
     }
 }

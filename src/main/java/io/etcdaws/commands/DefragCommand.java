@@ -10,7 +10,9 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.maintenance.Defragmenter;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
+import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.maintenance.Defragmentation;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
 import java.io.IOException;
@@ -26,6 +28,8 @@ import java.util.Set;
 final class DefragCommand implements Change<MaintenancePlan> {
     /** A member that was busy is up to date again within seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     @Override
     public Usage usage() {
@@ -55,8 +59,7 @@ final class DefragCommand implements Change<MaintenancePlan> {
     }
 
     @Override
-    public Report apply(MaintenancePlan plan, Session session)
-            throws CommandFailed, CredentialsException, InterruptedException, IOException {
+    public Report apply(MaintenancePlan plan, Session session) throws CommandFailed, CredentialsException, IOException {
         Defragmenter defragmenter = session.cluster().defragmenter();
         defragmenter.deleteLeftovers(plan.seen());
         try {
@@ -73,9 +76,9 @@ final class DefragCommand implements Change<MaintenancePlan> {
     }
 
     private static Report takeSteps(MaintenancePlan plan, Session session, Defragmenter defragmenter)
-            throws CommandFailed, InterruptedException {
-        Patience patience =
-                new Patience(session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT));
+            throws CommandFailed {
+        Duration timeout = session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT);
+        Retry retry = Retry.within(timeout, PAUSE);
         Set<MemberId> done = new HashSet<>();
         List<String> steps = new ArrayList<>();
         for (Observation seen = plan.seen(); ; seen = session.cluster().observe()) {
@@ -89,10 +92,12 @@ final class DefragCommand implements Change<MaintenancePlan> {
                 done.add(defragment.member().id());
             }
             if (step instanceof MaintenanceStep.Wait wait) {
-                patience.pause(wait.explanation());
+                if (!retry.pause()) {
+                    throw new CommandFailed(ExitCode.REFUSED, wait.explanation());
+                }
             } else {
                 steps.add(step.toString());
-                patience.renew();
+                retry = Retry.within(timeout, PAUSE);
             }
         }
     }

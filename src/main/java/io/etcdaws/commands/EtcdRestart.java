@@ -9,6 +9,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MembershipLock;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.Observation;
+import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
@@ -16,24 +17,27 @@ import io.etcdaws.rules.maintenance.RestartStep;
 import io.etcdaws.rules.maintenance.RestartStep.Phase;
 import io.etcdaws.rules.maintenance.RollingRestart;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Takes the steps of a {@link RollingRestart}. */
 final class EtcdRestart implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
     private final Session session;
-    private final Patience patience;
+    private final Retry retry;
     private final List<String> taken = new ArrayList<>();
     private Optional<MembershipLock> lock = Optional.empty();
 
-    EtcdRestart(Session session, Patience patience) {
+    EtcdRestart(Session session, Duration timeout) {
         this.session = session;
-        this.patience = patience;
+        this.retry = Retry.within(timeout, PAUSE);
     }
 
     /** Returns the steps that changed something. */
-    List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException, InterruptedException {
+    List<String> run(Observation first) throws CommandFailed, CredentialsException, IOException {
         Observation seen = first;
         RestartStep step = RollingRestart.next(Phase.UNLOCKED, seen);
         while (!(step instanceof RestartStep.Done)) {
@@ -48,8 +52,7 @@ final class EtcdRestart implements AutoCloseable {
         return taken;
     }
 
-    private Phase take(RestartStep step, Observation seen)
-            throws CommandFailed, CredentialsException, IOException, InterruptedException {
+    private Phase take(RestartStep step, Observation seen) throws CommandFailed, CredentialsException, IOException {
         if (step instanceof RestartStep.Pause pause) {
             return pause(pause.reason(), pause.then());
         }
@@ -60,7 +63,7 @@ final class EtcdRestart implements AutoCloseable {
         }
     }
 
-    private Phase lock(Node self) throws CommandFailed, CredentialsException, InterruptedException {
+    private Phase lock(Node self) throws CommandFailed, CredentialsException {
         ClusterAccess cluster = session.cluster();
         lock = Optional.of(MembershipLock.tryOnce(
                 cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
@@ -68,8 +71,7 @@ final class EtcdRestart implements AutoCloseable {
         return other.isPresent() ? pause("the members are locked by " + other.get(), Phase.UNLOCKED) : Phase.LOCKED;
     }
 
-    private Phase act(RestartStep.Take step, Observation seen)
-            throws CommandFailed, CredentialsException, IOException, InterruptedException {
+    private Phase act(RestartStep.Take step, Observation seen) throws CommandFailed, CredentialsException, IOException {
         session.say(step.action().toString()); // This may block, for example if somebody has stopped the terminal.
         if (lock.orElseThrow().mayExpireSoon()) {
             return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);
@@ -84,11 +86,13 @@ final class EtcdRestart implements AutoCloseable {
         return step.then();
     }
 
-    private Phase pause(String reason, Phase then) throws CommandFailed, InterruptedException {
+    private Phase pause(String reason, Phase then) throws CommandFailed {
         if (then == Phase.UNLOCKED) {
             close();
         }
-        patience.pause(reason);
+        if (!retry.pause()) {
+            throw new CommandFailed(ExitCode.REFUSED, reason);
+        }
         return then;
     }
 

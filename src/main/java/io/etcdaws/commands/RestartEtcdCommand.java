@@ -44,11 +44,9 @@ final class RestartEtcdCommand implements Change<MaintenancePlan> {
     }
 
     @Override
-    public Report apply(MaintenancePlan plan, Session session)
-            throws CommandFailed, CredentialsException, IOException, InterruptedException {
-        Patience patience =
-                new Patience(session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT));
-        try (EtcdRestart restart = new EtcdRestart(session, patience)) {
+    public Report apply(MaintenancePlan plan, Session session) throws CommandFailed, CredentialsException, IOException {
+        Duration timeout = session.invocation().value(Options.TIMEOUT).orElse(TIMEOUT);
+        try (EtcdRestart restart = new EtcdRestart(session, timeout)) {
             return Report.of("done", Map.of("steps", restart.run(plan.seen())));
         }
     }

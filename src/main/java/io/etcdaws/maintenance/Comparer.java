@@ -11,12 +11,14 @@ import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.os.Retry;
 import io.etcdaws.os.Threads;
 import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.comparison.Comparison.Reading;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,16 +77,11 @@ public record Comparer(MaintenanceClient client, Function<Address, Endpoint> end
 
     private KeysHash awaitHash(Endpoint of, long revision, Duration limit) {
         EtcdException.await(client.preload(of, limit));
-        for (int waits = 0; ; waits++) {
-            try {
-                return EtcdException.await(client.hash(of, revision, limit));
-            } catch (EtcdException e) {
-                if (waits == WAITS_FOR_REVISION || !e.detail().contains("required revision is a future revision")) {
-                    throw e;
-                }
-                Threads.sleep(PAUSE);
-            }
-        }
+        return Retry.after(Collections.nCopies(WAITS_FOR_REVISION, PAUSE))
+                .call(
+                        () -> EtcdException.await(client.hash(of, revision, limit)),
+                        e -> e instanceof EtcdException refusal
+                                && refusal.detail().contains("required revision is a future revision"));
     }
 
     private final class Reader {

@@ -28,6 +28,10 @@ public final class Threads {
         /** Returns when the future is done, or the limit has passed. */
         void await(CompletableFuture<?> future, Duration limit) throws InterruptedException;
 
+        default void sleep(Duration time) {
+            endsWithin(new CompletableFuture<>(), time);
+        }
+
         long nanoTime();
     }
 
@@ -77,7 +81,7 @@ public final class Threads {
     }
 
     public static void sleep(Duration time) {
-        endsWithin(new CompletableFuture<>(), time);
+        SCHEDULER.get().sleep(time);
     }
 
     /** Measures the time from now on, with a monotonic clock. */
@@ -87,7 +91,7 @@ public final class Threads {
         return () -> Duration.ofNanos(scheduler.nanoTime() - start);
     }
 
-    private static final class OfMachine implements Scheduler {
+    static class OfMachine implements Scheduler {
         @Override
         public Runnable start(String name, Runnable work) {
             Thread thread = new Thread(work, name);

@@ -2,11 +2,12 @@ package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */
@@ -21,14 +22,14 @@ public final class ImmediateSnapshot {
             throws IOException {
         // This may be the last copy of the data, which matters more than the growth of etcd's database.
         SnapshotWriter writer = snapshots.writer().withoutTimeout();
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
+        do {
             Instant now = snapshots.now();
             SnapshotWriter.Result result = writer.save(() -> EtcdException.await(stream.get()), now, now);
             if (result.lacksNothing()) {
                 return result.snapshot();
             }
-            LockSupport.parkNanos(UNTIL_NEXT_NAME.toNanos());
-        }
+        } while (retry.pause());
         throw new IOException("other nodes are saving snapshots at the same time");
     }
 }

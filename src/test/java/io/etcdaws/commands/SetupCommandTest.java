@@ -199,7 +199,8 @@ class SetupCommandTest {
     private void assertReported(String options, int code, String reason) throws IOException {
         host.write("/dev/console", "");
         host.calls.clear();
-        assertEquals(code, setup.lines.run("setup " + options).code());
+        assertEquals(
+                code, host.clock.run(() -> setup.lines.run("setup " + options)).code());
         String line = host.read("/dev/console").strip();
         assertTrue(line.matches("etcd-aws: setup failed: " + reason), line);
         assertEquals(

@@ -28,13 +28,18 @@ final class SetupFixture {
     /** Returns what it has said, and forgets the calls of earlier runs. */
     String succeeds(String options) {
         host.calls.clear();
-        assertEquals(0, lines.run("setup " + options).code(), lines.errors());
+        assertEquals(0, host.clock.run(() -> lines.run("setup " + options)).code(), lines.errors());
         return lines.errors();
     }
 
     void fails(String options, int code, String reason) {
         host.calls.clear();
-        assertEquals(code, lines.run("setup --output json " + options).code(), lines.results());
+        assertEquals(
+                code,
+                host.clock
+                        .run(() -> lines.run("setup --output json " + options))
+                        .code(),
+                lines.results());
         assertTrue((lines.results() + lines.errors()).contains(reason), lines.results() + lines.errors());
     }
 

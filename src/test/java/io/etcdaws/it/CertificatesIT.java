@@ -37,7 +37,7 @@ final class CertificatesIT {
         node.write(AUTHORITY, "");
         node.write(CLIENT, "");
         // Leaves room for the fake clock, which must move between two authorities.
-        node.timing.now = Instant.now().minus(Duration.ofHours(1));
+        node.clock.now = Instant.now().minus(Duration.ofHours(1));
         commands.setUp("--tls-authority", AUTHORITY, "--tls-client", CLIENT);
         commands.run("renew");
         etcd = start();
@@ -142,7 +142,7 @@ final class CertificatesIT {
     void eachPassOfARotationWaitsUntilEtcdHasAppliedTheLastOne() throws IOException {
         commands.run("refresh");
         node.write("/root/old.pem", node.read(CLIENT));
-        node.timing.pause(Duration.ofSeconds(1));
+        node.clock.sleep(Duration.ofSeconds(1));
         for (int pass = 1; pass <= 3; pass++) {
             assertMay("/root/old.pem", "put greeting hello");
             assertTrue(commands.plan("rotate").contains("pass " + pass + " of 3"));

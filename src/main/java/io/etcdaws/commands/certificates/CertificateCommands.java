@@ -6,12 +6,12 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.certificates.Timing;
 import io.etcdaws.node.certificates.TlsSite;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 
@@ -44,7 +44,7 @@ public final class CertificateCommands {
 
     private static TlsSite thisMachine(Session session) {
         Machine machine = Machine.local(session.environment());
-        return new TlsSite(machine, downloads(machine, session), Timing.SYSTEM, OWN_ETCD);
+        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), OWN_ETCD);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

@@ -33,6 +33,6 @@ public record ClientIssue(TlsSite site) {
         StoredValue found = plan.authority().isEmpty()
                 ? site.sources().createAuthority(plan.authority(), site.installed())
                 : plan.authority();
-        return new Issuer(Authority.parse(found.content()), site.timing().now()).credentials(plan.user());
+        return new Issuer(Authority.parse(found.content()), site.clock().instant()).credentials(plan.user());
     }
 }

@@ -9,6 +9,7 @@ import io.etcdaws.rules.certificates.StoredValue;
 import io.etcdaws.rules.certificates.TlsSource;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,13 +21,13 @@ public final class NodeCertificates {
     private final Machine machine;
     private final PkiDirectory directory;
     private final TlsSources sources;
-    private final Timing timing;
+    private final InstantSource clock;
 
-    public NodeCertificates(Machine machine, Downloads downloads, Timing timing) {
+    public NodeCertificates(Machine machine, Downloads downloads, InstantSource clock) {
         this.machine = machine;
         this.directory = new PkiDirectory(machine);
-        this.sources = new TlsSources(new Store(machine, downloads, timing), timing);
-        this.timing = timing;
+        this.sources = new TlsSources(new Store(machine, downloads), clock);
+        this.clock = clock;
     }
 
     /** Fails unless this machine can use the authority, or create one there. Changes nothing. */
@@ -63,7 +64,7 @@ public final class NodeCertificates {
         if (found.isEmpty()) {
             replacements = List.of();
         } else if (options.authority().isPresent()) {
-            Issuer issuer = new Issuer(Authority.parse(found.content()), timing.now());
+            Issuer issuer = new Issuer(Authority.parse(found.content()), clock.instant());
             replacements = Replacements.fromAuthority(issuer, ownAddress(), options.names(), installed);
         } else {
             replacements = Replacements.fromCredentials(ClientCredentials.parse(found.content()), installed);

@@ -63,7 +63,7 @@ public record Offer(TlsSite site) {
                         stored,
                         X509.inspect(identity, identity, authority.clients()),
                         member,
-                        site.timing().now())
+                        site.clock().instant())
                 .map(reason -> new Publication(found, authority, reason));
     }
 
@@ -76,7 +76,7 @@ public record Offer(TlsSite site) {
         }
         if (publication.isPresent()) {
             Issuer issuer =
-                    new Issuer(publication.get().authority(), site.timing().now());
+                    new Issuer(publication.get().authority(), site.clock().instant());
             site.store()
                     .write(
                             publication.get().replaced(),

@@ -2,10 +2,10 @@ package io.etcdaws.node.certificates;
 
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.etcd.EtcdClient;
+import io.etcdaws.os.Retry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -33,17 +33,16 @@ public record Restriction(TlsSite site) {
 
     /** Waits for etcd, which may have no quorum yet. */
     public void apply() throws IOException {
-        Instant deadline = site.timing().now().plus(TIMEOUT);
+        Retry retry = Retry.within(TIMEOUT, PAUSE);
         for (LocalEtcd etcd = LocalEtcd.at(site); !isRestricted(etcd); etcd = LocalEtcd.at(site)) {
             Optional<String> failure = turnOn(etcd);
             if (failure.isEmpty() && isRestricted(etcd)) {
                 return;
             }
-            if (!site.timing().now().isBefore(deadline)) {
+            if (!retry.pause()) {
                 throw new IOException("cannot turn on etcd's authentication, so clients get no certificate: "
                         + failure.orElse("etcd still accepts anonymous calls"));
             }
-            site.timing().pause(PAUSE);
         }
     }
 

@@ -44,7 +44,7 @@ public record RotationPass(TlsSite site) {
         if (!list.succeeded()) {
             throw new IOException("cannot list the members; nothing was changed: " + list.answer());
         }
-        String tokens = new Issuer(authority, site.timing().now()).tokens("root");
+        String tokens = new Issuer(authority, site.clock().instant()).tokens("root");
         return list.list("members")
                 .flatMap(RotationPass::endpointOf)
                 .map(endpoint -> {
@@ -66,7 +66,7 @@ public record RotationPass(TlsSite site) {
     public void apply(Plan plan) throws IOException {
         Authority now = Authority.parse(plan.replaced().content());
         String next = plan.pass()
-                .applyTo(now, Issuer.newAuthority(site.timing().now()))
+                .applyTo(now, Issuer.newAuthority(site.clock().instant()))
                 .content();
         if (!site.store().replace(plan.replaced(), next).content().equals(next)) {
             throw new IOException(

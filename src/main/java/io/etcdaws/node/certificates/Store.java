@@ -4,6 +4,7 @@ import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
+import io.etcdaws.os.Retry;
 import io.etcdaws.rules.certificates.Storage;
 import io.etcdaws.rules.certificates.StoredValue;
 import io.etcdaws.rules.certificates.TlsSource;
@@ -13,8 +14,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Iterator;
 import java.util.Optional;
 
 /** Reads and writes the sources of authorities and of clients' credentials. */
@@ -25,30 +24,23 @@ final class Store {
     private final Machine machine;
     private final Downloads downloads;
     private final AwsSecrets aws;
-    private final Timing timing;
 
-    Store(Machine machine, Downloads downloads, Timing timing) {
+    Store(Machine machine, Downloads downloads) {
         this.machine = machine;
         this.downloads = downloads;
         this.aws = new AwsSecrets(downloads.aws());
-        this.timing = timing;
     }
 
     StoredValue read(TlsSource source) throws IOException {
-        Iterator<Duration> pauses = Storage.readPauses(source).iterator();
-        while (true) {
-            try {
-                return readOnce(source);
-            } catch (IOException | AwsFailure e) {
-                if (pauses.hasNext()) {
-                    timing.pause(pauses.next());
-                } else if (source.kind() == TlsSource.Kind.SECRET
-                        && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
-                    return unversioned(source, "");
-                } else {
-                    throw new IOException("cannot read " + source + "; nothing was changed: " + explain(e), e);
-                }
+        try {
+            return Retry.after(Storage.readPauses(source))
+                    .call(() -> readOnce(source), e -> e instanceof IOException || e instanceof AwsFailure);
+        } catch (IOException | AwsFailure e) {
+            if (source.kind() == TlsSource.Kind.SECRET
+                    && AwsSecrets.errorCode(e).equals("ResourceNotFoundException")) {
+                return unversioned(source, "");
             }
+            throw new IOException("cannot read " + source + "; nothing was changed: " + explain(e), e);
         }
     }
 
@@ -90,7 +82,7 @@ final class Store {
     }
 
     private void writeSecret(StoredValue replaced, String content) throws IOException {
-        Iterator<Duration> pauses = Storage.WRITE_PAUSES.iterator();
+        Retry retry = Retry.after(Storage.WRITE_PAUSES);
         while (true) {
             try {
                 aws.putSecret(replaced.source(), Storage.nextVersion(replaced), content);
@@ -100,10 +92,9 @@ final class Store {
                 if (Storage.hasLost(code)) {
                     return;
                 }
-                if (!Storage.mayPass(code) || !pauses.hasNext()) {
+                if (!Storage.mayPass(code) || !retry.pause()) {
                     throw new IOException("cannot write " + replaced.source() + ": " + explain(e), e);
                 }
-                timing.pause(pauses.next());
             }
         }
     }
@@ -111,14 +102,12 @@ final class Store {
     /** Writes, and returns the value of the first writer. If AWS keeps answering with the replaced value, it returns that. */
     StoredValue replace(StoredValue replaced, String content) throws IOException {
         write(replaced, content);
-        for (Duration pause : Storage.WRITE_PAUSES) {
-            StoredValue found = read(replaced.source());
-            if (!Storage.isStale(found, replaced)) {
-                return found;
-            }
-            timing.pause(pause);
-        }
-        return read(replaced.source());
+        Retry retry = Retry.after(Storage.WRITE_PAUSES);
+        StoredValue found;
+        do {
+            found = read(replaced.source());
+        } while (Storage.isStale(found, replaced) && retry.pause());
+        return found;
     }
 
     private static StoredValue unversioned(TlsSource source, String content) {

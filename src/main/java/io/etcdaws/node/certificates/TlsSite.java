@@ -5,6 +5,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.rules.certificates.Installed;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -13,19 +14,19 @@ import java.util.stream.Stream;
  *
  * @param etcd the host and port of this node's etcd
  */
-public record TlsSite(Machine machine, Downloads downloads, Timing timing, String etcd) {
+public record TlsSite(Machine machine, Downloads downloads, InstantSource clock, String etcd) {
     private static final String LAUNCHER = "/opt/etcd-aws/etcd-aws";
 
     public NodeCertificates certificates() {
-        return new NodeCertificates(machine, downloads, timing);
+        return new NodeCertificates(machine, downloads, clock);
     }
 
     Store store() {
-        return new Store(machine, downloads, timing);
+        return new Store(machine, downloads);
     }
 
     TlsSources sources() {
-        return new TlsSources(store(), timing);
+        return new TlsSources(store(), clock);
     }
 
     Installed installed() throws IOException {

@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.os.Retry;
 import io.etcdaws.rules.certificates.Acceptance;
 import io.etcdaws.rules.certificates.Authority;
 import io.etcdaws.rules.certificates.ClientCredentials;
@@ -10,7 +11,7 @@ import io.etcdaws.rules.certificates.StoredValue;
 import io.etcdaws.rules.certificates.TlsSource;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /** Reads authorities and clients' credentials, and refuses those that this node must not use. */
@@ -19,11 +20,11 @@ final class TlsSources {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final Store store;
-    private final Timing timing;
+    private final InstantSource clock;
 
-    TlsSources(Store store, Timing timing) {
+    TlsSources(Store store, InstantSource clock) {
         this.store = store;
-        this.timing = timing;
+        this.clock = clock;
     }
 
     /** It is only empty if this node may fill it. */
@@ -35,7 +36,7 @@ final class TlsSources {
     /** Stores a new authority. If several machines do so at the same time, all get that of the first one. */
     StoredValue createAuthority(StoredValue empty, Installed installed) throws IOException {
         StoredValue found =
-                store.replace(empty, Issuer.newAuthority(timing.now()).content());
+                store.replace(empty, Issuer.newAuthority(clock.instant()).content());
         if (found.isEmpty()) {
             throw new IOException(
                     empty.source() + " was written, but Secrets Manager still finds no value in it. Run this again");
@@ -59,9 +60,8 @@ final class TlsSources {
     }
 
     StoredValue awaitClient(TlsSource source) throws IOException {
-        Instant deadline = timing.now().plus(TIME_FOR_MEMBERS);
-        while (timing.now().isBefore(deadline)) {
-            timing.pause(PAUSE);
+        Retry retry = Retry.within(TIME_FOR_MEMBERS, PAUSE);
+        while (retry.pause()) {
             StoredValue found = readClient(source);
             if (!found.isEmpty()) {
                 return found;

@@ -4,6 +4,7 @@ import io.etcdaws.aws.AwsClients;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.CloudWatchLogs;
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.Threads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -31,10 +32,10 @@ public final class AuditSender {
     }
 
     /** Returns when every log group has answered. */
-    public void send(SystemdJournal.Line line) throws IOException, InterruptedException {
+    public void send(SystemdJournal.Line line) throws IOException {
         for (String group : logGroups) {
             while (!tryToSend(group, line)) {
-                Thread.sleep(retryDelay.toMillis());
+                Threads.sleep(retryDelay);
             }
         }
         cursorFile.replace(line.cursor() + "\n");

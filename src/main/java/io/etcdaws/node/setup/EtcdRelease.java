@@ -1,5 +1,6 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.SetupOptions;
@@ -29,7 +30,8 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
     private static final int PROCESSOR_TO = 20;
 
     /** A new permission takes some seconds to apply. */
-    private static final int ATTEMPTS_FOR_S3 = 4;
+    private static final List<Duration> PAUSES_FOR_S3 =
+            List.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(4));
 
     /** Downloads and unpacks it, so that a damaged archive or a wrong architecture fails before anything is changed. */
     static Optional<EtcdRelease> fetch(Host host, SetupOptions options) throws IOException, CommandFailed {
@@ -90,17 +92,13 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
     }
 
     private static void download(Host host, String source, Path target) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                host.cloud().fetch(source, target);
-                return;
-            } catch (IOException e) {
-                if (!source.startsWith("s3://") || attempt == ATTEMPTS_FOR_S3) {
-                    throw e;
-                }
-                host.time().pause(Duration.ofSeconds(1L << (attempt - 1)));
-            }
-        }
+        Retry.after(PAUSES_FOR_S3)
+                .call(
+                        () -> {
+                            host.cloud().fetch(source, target);
+                            return target;
+                        },
+                        e -> e instanceof IOException && source.startsWith("s3://"));
     }
 
     private static String processorName(Host host) throws IOException {

@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
 import io.etcdaws.node.StoredOptions;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.Restart;
@@ -89,7 +90,7 @@ record EtcdUpgrade(Host host, SetupOptions options, Restart restart) {
             if (looks.size() == 1) {
                 host.say("watching whether etcd keeps running");
             }
-            host.time().pause(Duration.ofSeconds(1));
+            Threads.sleep(Duration.ofSeconds(1));
         }
     }
 

@@ -3,7 +3,6 @@ package io.etcdaws.node.setup;
 import io.etcdaws.cli.Session;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
-import io.etcdaws.node.certificates.Timing;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.setup.SetupOptions;
@@ -11,6 +10,7 @@ import io.etcdaws.rules.setup.Tls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param work a private directory, which is deleted at the end
  */
 public record Host(
-        Machine machine, Cloud cloud, Certificates certificates, Timing time, Path work, PrintStream errors) {
+        Machine machine, Cloud cloud, Certificates certificates, InstantSource clock, Path work, PrintStream errors) {
     /** Makes the host for a run with these options, which lasts until the end of the session. */
     public interface Opener {
         Host open(Session session, SetupOptions options) throws IOException;

@@ -9,7 +9,6 @@ import io.etcdaws.logging.Logging;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.certificates.NodeCertificates;
-import io.etcdaws.node.certificates.Timing;
 import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.rules.certificates.Authority;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +47,12 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         Path work = Files.createTempDirectory("etcd-aws-setup");
         session.atEnd(() -> delete(work));
         return new Host(
-                machine, local, local, Timing.SYSTEM, work, session.terminal().errors());
+                machine,
+                local,
+                local,
+                InstantSource.system(),
+                work,
+                session.terminal().errors());
     }
 
     /** This run uses the proxy of its options, and not that of the last run, which is still in the settings file. */
@@ -108,7 +113,7 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     }
 
     private NodeCertificates certificates() {
-        return new NodeCertificates(machine, downloads, Timing.SYSTEM);
+        return new NodeCertificates(machine, downloads, InstantSource.system());
     }
 
     @Override

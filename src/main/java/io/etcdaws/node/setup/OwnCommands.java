@@ -41,7 +41,7 @@ record OwnCommands(Host host, SetupOptions options) {
             older = files.filter(file -> String.valueOf(file.getFileName()).matches(PREFIX + ".*\\.db"))
                     .toList();
         }
-        String file = Layout.DATA + "/" + PREFIX + TIME.format(host.time().now()) + ".db";
+        String file = Layout.DATA + "/" + PREFIX + TIME.format(host.clock().instant()) + ".db";
         arguments.add(file);
         Result result = run(arguments);
         // Keeps the previous snapshot unless a new one was saved.

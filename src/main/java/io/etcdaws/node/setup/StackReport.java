@@ -3,6 +3,7 @@ package io.etcdaws.node.setup;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.node.Programs;
+import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.SettingsFiles;
@@ -11,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Collections;
 import java.util.Optional;
 
 /** Tells CloudFormation how {@code setup} has ended. Does nothing without {@code --signal}. */
@@ -26,14 +27,13 @@ public record StackReport(Host host, SetupOptions options) {
         if (options.signal().isEmpty()) {
             return;
         }
-        Instant deadline = host.time().now().plus(UNTIL_READY);
+        Retry retry = Retry.within(UNTIL_READY, PAUSE);
         while (!isReady()) {
-            if (!host.time().now().isBefore(deadline)) {
+            if (!retry.pause()) {
                 throw Host.failure("not ready after " + UNTIL_READY.toSeconds()
                         + " s: see journalctl -u etcd-aws -u etcd. Their last lines: " + lastLineOf("etcd-aws") + " / "
                         + lastLineOf("etcd"));
             }
-            host.time().pause(PAUSE);
         }
         if (!options.isProxy()) {
             // Until the stack has the signal, it replaces no other node.
@@ -78,20 +78,16 @@ public record StackReport(Host host, SetupOptions options) {
 
     private void signal(boolean success) throws IOException, CommandFailed {
         String[] target = options.signal().orElseThrow().split("/", 2);
-        for (int attempt = 1; ; attempt++) {
-            try {
-                // A stack accepts signals only during a creation or an update. A rejection at other times is harmless.
-                host.cloud()
-                        .signal(target[0], target[1], success)
-                        .ifPresent(answer -> host.say("CloudFormation is not waiting for a signal: " + answer));
-                return;
-            } catch (AwsFailure e) {
-                // The client has already repeated a call that got an answer.
-                if (e.kind() != AwsFailure.Kind.UNREACHABLE || attempt == ATTEMPTS_TO_SIGNAL) {
-                    throw Host.failure("cannot signal CloudFormation: " + e.getMessage());
-                }
-                host.time().pause(PAUSE);
-            }
+        try {
+            // The client has already repeated a call that got an answer.
+            Retry.after(Collections.nCopies(ATTEMPTS_TO_SIGNAL - 1, PAUSE))
+                    .call(
+                            () -> host.cloud().signal(target[0], target[1], success),
+                            e -> e instanceof AwsFailure failure && failure.kind() == AwsFailure.Kind.UNREACHABLE)
+                    // A stack accepts signals only during a creation or an update. A rejection is harmless.
+                    .ifPresent(answer -> host.say("CloudFormation is not waiting for a signal: " + answer));
+        } catch (AwsFailure e) {
+            throw Host.failure("cannot signal CloudFormation: " + e.getMessage());
         }
     }
 

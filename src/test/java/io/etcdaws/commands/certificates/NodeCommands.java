@@ -27,7 +27,7 @@ public final class NodeCommands {
         lines = new CommandLines(new CommandTree(
                 Commands.ALL.root(),
                 () -> CertificateCommands.at(session -> new TlsSite(
-                        node.machine, CertificateCommands.downloads(node.machine, session), node.timing, etcd))));
+                        node.machine, CertificateCommands.downloads(node.machine, session), node.clock, etcd))));
     }
 
     /** As if setup had got these options. */
@@ -37,7 +37,7 @@ public final class NodeCommands {
 
     /** Returns standard output. */
     public String run(String line) {
-        assertEquals(ExitCode.DONE, lines.run("certificates " + line), line);
+        assertEquals(ExitCode.DONE, node.clock.run(() -> lines.run("certificates " + line)), line);
         return lines.results();
     }
 
@@ -50,7 +50,7 @@ public final class NodeCommands {
     }
 
     public void assertFails(String line, String message) {
-        assertEquals(ExitCode.FAILED, lines.run("certificates " + line + " --output json"), line);
+        assertEquals(ExitCode.FAILED, node.clock.run(() -> lines.run("certificates " + line + " --output json")), line);
         String error = lines.json().getAsJsonObject().get("error").getAsString();
         assertTrue(error.contains(message), error);
     }

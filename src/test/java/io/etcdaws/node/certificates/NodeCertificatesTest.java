@@ -42,8 +42,8 @@ class NodeCertificatesTest {
         Downloads downloads = new Downloads(node.machine.programs(), Map.of(), () -> {
             throw new AssertionError("a file needs no AWS");
         });
-        certificates = new NodeCertificates(node.machine, downloads, node.timing);
-        node.write(AUTHORITY, Issuer.newAuthority(node.timing.now).content());
+        certificates = new NodeCertificates(node.machine, downloads, node.clock);
+        node.write(AUTHORITY, Issuer.newAuthority(node.clock.now).content());
     }
 
     private static TlsOptions member(String... names) {
@@ -63,7 +63,7 @@ class NodeCertificatesTest {
         return openssl(
                 "verify",
                 "-attime",
-                node.timing.now.getEpochSecond(),
+                node.clock.now.getEpochSecond(),
                 "-purpose",
                 purpose,
                 "-CAfile",
@@ -121,9 +121,9 @@ class NodeCertificatesTest {
         assertEquals("node.pem", renew("one.internal"));
         node.address = "10.0.0.2";
         assertEquals("node.pem", renew("one.internal"));
-        node.timing.pause(Duration.ofDays(200));
+        node.clock.sleep(Duration.ofDays(200));
         assertEquals("", renew("one.internal"));
-        node.timing.pause(Duration.ofDays(50));
+        node.clock.sleep(Duration.ofDays(50));
         String authority = node.read(AUTHORITY);
         node.write(AUTHORITY, "members:\n");
         assertRefused(member("one.internal"), "does not contain the output of 'etcd-aws certificates authority'");
@@ -164,7 +164,7 @@ class NodeCertificatesTest {
     @Test
     void theAuthorityOfAnotherClusterIsRefusedUnlessTheNodeHasNoData() throws IOException {
         renew();
-        node.write(AUTHORITY, Issuer.newAuthority(node.timing.now).content());
+        node.write(AUTHORITY, Issuer.newAuthority(node.clock.now).content());
         node.write("/var/lib/etcd/member", "");
         assertRefused(member(), "contains the authority of another cluster; nothing was changed");
         Files.delete(node.machine.path("/var/lib/etcd/member"));
@@ -175,7 +175,7 @@ class NodeCertificatesTest {
     void aClientCanNeitherActAsAMemberNorSign() throws IOException {
         renew();
         ClientCredentials client =
-                new Issuer(Authority.parse(node.read(AUTHORITY)), node.timing.now).credentials("kube");
+                new Issuer(Authority.parse(node.read(AUTHORITY)), node.clock.now).credentials("kube");
         node.write(CLIENT, client.content());
         Path file = node.machine.path(CLIENT);
         assertHas(": OK", verify(file, PkiFile.CLIENT_CA, "sslclient"));
@@ -183,7 +183,7 @@ class NodeCertificatesTest {
 
         node.write(
                 "/signed.pem",
-                new Signer(client.identity(), node.timing.now).signClient(X509.newKey(), Optional.of("root")));
+                new Signer(client.identity(), node.clock.now).signClient(X509.newKey(), Optional.of("root")));
         assertHas(
                 "verification failed",
                 openssl(
@@ -220,13 +220,13 @@ class NodeCertificatesTest {
     @Test
     void aProxyWaitsTenMinutesForTheMembers() throws IOException {
         node.write(CLIENT, "");
-        Instant start = node.timing.now;
+        Instant start = node.clock.now;
         certificates.checkClient(CLIENT);
         assertHas(
                 "the members have not stored",
-                String.valueOf(assertThrows(IOException.class, () -> certificates.renew(PROXY))
+                String.valueOf(assertThrows(IOException.class, () -> node.clock.run(() -> certificates.renew(PROXY)))
                         .getMessage()));
-        assertEquals(Duration.ofMinutes(10), Duration.between(start, node.timing.now));
+        assertEquals(Duration.ofMinutes(10), Duration.between(start, node.clock.now));
     }
 
     @Test
@@ -254,7 +254,7 @@ class NodeCertificatesTest {
         Section old = new Section(node.read(AUTHORITY));
         Section next =
                 new Section(openssl("req", "-x509", "-newkey", kind, "-nodes", "-keyout", "-", "-subj", "/CN=etcd-2"));
-        node.timing.now = Instant.now().plusSeconds(1);
+        node.clock.now = Instant.now().plusSeconds(1);
         node.write(AUTHORITY, next.text());
         assertRefused(member(), "contains the authority of another cluster");
 

@@ -3,6 +3,7 @@ package io.etcdaws.node.certificates;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs;
+import io.etcdaws.os.FakeClock;
 import io.etcdaws.rules.certificates.PkiFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ public final class TestNode {
     public static final String AUTHORITY = "/root/authority.pem";
     public static final String CLIENT = "/root/client.pem";
 
-    public final FakeTiming timing = new FakeTiming();
+    public final FakeClock clock = new FakeClock();
     public final List<String> calls = new ArrayList<>();
     public final Machine machine;
     public String address = "10.0.0.1";
@@ -51,7 +52,7 @@ public final class TestNode {
         write(AUTHORITY, released(commit, "authority.pem"));
         write(CLIENT, released("fb450a68", "client.pem"));
         write("/var/lib/etcd/member/wal", "");
-        timing.now = Instant.parse("2026-12-27T00:00:00Z");
+        clock.now = Instant.parse("2026-12-27T00:00:00Z");
     }
 
     public static String released(String commit, String name) throws IOException {

@@ -4,7 +4,7 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs;
-import io.etcdaws.node.certificates.Timing;
+import io.etcdaws.os.FakeClock;
 import io.etcdaws.rules.setup.SetupOptions;
 import io.etcdaws.rules.setup.Tls;
 import java.io.IOException;
@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A machine in a directory, with the package installed. Its programs succeed and print nothing, unless a test says otherwise. */
-public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificates, Programs, Timing {
+public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificates, Programs {
     public interface Answer {
         Result to(List<String> command) throws IOException;
     }
@@ -33,6 +32,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final List<String> calls = new ArrayList<>();
 
     public final Map<String, Path> downloads = new HashMap<>();
+    public final FakeClock clock = new FakeClock();
     public final Machine machine;
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
@@ -42,9 +42,9 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
 
     private final Path directory;
     private final List<Map.Entry<String, Answer>> answers = new ArrayList<>();
-    private Instant now = Instant.parse("2026-12-26T12:00:00Z");
 
     public FakeHost(Path directory) throws IOException {
+        clock.now = Instant.parse("2026-12-26T12:00:00Z");
         this.directory = directory.toRealPath();
         this.machine = new Machine(Files.createDirectory(this.directory.resolve("root")), this);
         for (String unit :
@@ -124,7 +124,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
                 machine,
                 cloud,
                 this,
-                this,
+                clock,
                 Files.createTempDirectory(directory, "work"),
                 session.terminal().errors());
     }
@@ -193,15 +193,5 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public List<String> renew() {
         calls.add("renew");
         return List.of();
-    }
-
-    @Override
-    public Instant now() {
-        return now;
-    }
-
-    @Override
-    public void pause(Duration time) {
-        now = now.plus(time);
     }
 }
