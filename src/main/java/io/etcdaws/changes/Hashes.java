@@ -1,6 +1,7 @@
 package io.etcdaws.changes;
 
 import io.etcdaws.etcd.ChangeSource;
+import io.etcdaws.os.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -8,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Now and then asks the member for the hash of its keys, with which a restore proves its result. */
 final class Hashes {
@@ -41,14 +41,7 @@ final class Hashes {
                     })
                     .toCompletableFuture());
         }
-        if (asked.isEmpty()) {
-            return Optional.empty();
-        }
-        asked.get()
-                .copy()
-                .completeOnTimeout(Optional.empty(), WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-        if (!asked.get().isDone()) {
+        if (asked.isEmpty() || !Threads.endsWithin(asked.get(), WAIT)) {
             return Optional.empty();
         }
         Optional<RecordedHash> hash = asked.get().join();

@@ -4,14 +4,16 @@ import io.etcdaws.etcd.ChangeSource;
 import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.etcd.Watch;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -33,7 +35,7 @@ final class WatchReader implements Closeable {
     private final Sightings sightings;
     private final Leases leases;
     private final Overflow.Limits limits;
-    private final Thread reader;
+    private final Threads.Task<?> reader;
 
     /** The thread holds it while a revision is incomplete. */
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -55,7 +57,7 @@ final class WatchReader implements Closeable {
         this.limits = limits;
         this.batch = new Batch(cluster, after, limits);
         this.received = after;
-        this.reader = new Thread(() -> readAfter(after), "etcd-aws-watch");
+        this.reader = Threads.start("etcd-aws-watch", Executors.callable(() -> readAfter(after)));
     }
 
     /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
@@ -70,11 +72,7 @@ final class WatchReader implements Closeable {
             watch.close();
             throw e;
         }
-        WatchReader recording = new WatchReader(
-                watch, cluster, after, sightings, new Leases(member, parts.monotonic()), parts.limits());
-        recording.reader.setDaemon(true);
-        recording.reader.start();
-        return recording;
+        return new WatchReader(watch, cluster, after, sightings, new Leases(member, parts.monotonic()), parts.limits());
     }
 
     /** The last complete revision. */
@@ -109,12 +107,12 @@ final class WatchReader implements Closeable {
         }
     }
 
-    private boolean lockBetweenRevisions() throws InterruptedIOException {
+    private boolean lockBetweenRevisions() {
         try {
             return lock.tryLock(FOR_A_REVISION.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            throw new CancellationException("the work was cancelled");
         }
     }
 
@@ -135,6 +133,8 @@ final class WatchReader implements Closeable {
             end = Optional.of(new Gap(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
             end = Optional.of(e);
+        } catch (Error e) {
+            end = Optional.of(new IOException(e));
         } finally {
             if (lock.isHeldByCurrentThread()) {
                 lock.unlock();
@@ -185,7 +185,7 @@ final class WatchReader implements Closeable {
     public void close() throws IOException {
         end = Optional.of(new IOException("the recording has ended"));
         watch.close();
-        reader.interrupt();
+        reader.cancel();
         lock.lock();
         try {
             batch.close();

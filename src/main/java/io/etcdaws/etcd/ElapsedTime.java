@@ -1,5 +1,6 @@
 package io.etcdaws.etcd;
 
+import io.etcdaws.os.Threads;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
  * @param wallMillis the wall clock, which may be changed
  */
 public record ElapsedTime(LongSupplier nanoTime, LongSupplier wallMillis) {
-    public static final ElapsedTime OF_MACHINE = new ElapsedTime(System::nanoTime, System::currentTimeMillis);
+    public static final ElapsedTime OF_MACHINE = new ElapsedTime(Threads::nanoTime, System::currentTimeMillis);
 
     /** Starts a measurement. The result is the longer time of both clocks. */
     Supplier<Duration> start() {

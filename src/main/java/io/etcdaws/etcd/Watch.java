@@ -43,7 +43,7 @@ public final class Watch implements Closeable {
     private final DataInputStream answers;
     private final ClusterId cluster;
 
-    Watch(InputStream answers, ClusterId cluster) {
+    public Watch(InputStream answers, ClusterId cluster) {
         this.answers = new DataInputStream(new BufferedInputStream(answers, 64 * 1024));
         this.cluster = cluster;
     }

@@ -84,6 +84,10 @@ public final class Threads {
         SCHEDULER.get().sleep(time);
     }
 
+    public static long nanoTime() {
+        return SCHEDULER.get().nanoTime();
+    }
+
     /** Measures the time from now on, with a monotonic clock. */
     public static Supplier<Duration> stopwatch() {
         Scheduler scheduler = SCHEDULER.get();

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
@@ -15,6 +16,7 @@ import java.util.zip.Deflater;
  */
 final class ParallelGzip extends OutputStream {
     private static final int PART_BYTES = 128 * 1024;
+    private static final int MOST_PARTS = 3;
 
     /** Compressed with deflate; no name, no time, and an unknown system. */
     private static final byte[] HEADER = {31, (byte) 139, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, (byte) 255};
@@ -27,14 +29,14 @@ final class ParallelGzip extends OutputStream {
     private long size;
 
     /** One is filled, while the others are compressed. */
-    private final Part[] parts;
+    private final List<Part> parts = new ArrayList<>();
 
     private int current;
 
     ParallelGzip(OutputStream to) throws IOException {
         this.to = to;
         to.write(HEADER);
-        parts = new Part[] {new Part(), new Part(), new Part()};
+        parts.add(new Part());
     }
 
     @Override
@@ -48,22 +50,26 @@ final class ParallelGzip extends OutputStream {
         size += length;
         int written = 0;
         while (written < length) {
-            written += parts[current].fill(bytes, from + written, length - written);
-            if (parts[current].isFull()) {
+            written += parts.get(current).fill(bytes, from + written, length - written);
+            if (parts.get(current).isFull()) {
+                parts.get(current).compressInBackground();
+                if (parts.size() < MOST_PARTS) {
+                    parts.add(new Part());
+                }
                 next();
             }
         }
     }
 
     private void next() throws IOException {
-        parts[current].compress();
-        current = (current + 1) % parts.length;
-        parts[current].drain(to);
+        current = (current + 1) % parts.size();
+        parts.get(current).drain(to);
     }
 
     /** Writes the end of the file. */
     void finish() throws IOException {
-        for (int i = 0; i < parts.length; i++) {
+        parts.get(current).compressHere();
+        for (int i = 0; i < parts.size(); i++) {
             next();
         }
         to.write(LAST_BLOCK);
@@ -77,7 +83,7 @@ final class ParallelGzip extends OutputStream {
     /** Frees the memory, but does not close what this writes to. */
     @Override
     public void close() {
-        Stream.of(parts).forEach(Part::end);
+        parts.forEach(Part::end);
     }
 
     /** Becomes whole blocks of deflate, so that another part can follow. */
@@ -102,16 +108,22 @@ final class ParallelGzip extends OutputStream {
             return filled == content.length;
         }
 
-        void compress() {
-            compressed = CompletableFuture.supplyAsync(() -> {
-                deflater.reset();
-                deflater.setInput(content, 0, filled);
-                int length = deflater.deflate(blocks, 0, blocks.length, Deflater.SYNC_FLUSH);
-                if (length == blocks.length) {
-                    throw new IllegalStateException("zlib made " + filled + " bytes larger than " + length);
-                }
-                return length;
-            });
+        void compressInBackground() {
+            compressed = CompletableFuture.supplyAsync(this::compress);
+        }
+
+        void compressHere() {
+            compressed = CompletableFuture.completedFuture(compress());
+        }
+
+        private int compress() {
+            deflater.reset();
+            deflater.setInput(content, 0, filled);
+            int length = deflater.deflate(blocks, 0, blocks.length, Deflater.SYNC_FLUSH);
+            if (length == blocks.length) {
+                throw new IllegalStateException("zlib made " + filled + " bytes larger than " + length);
+            }
+            return length;
         }
 
         void drain(OutputStream to) throws IOException {

@@ -1,14 +1,17 @@
 package io.etcdaws.snapshot;
 
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.os.Threads;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /**
  * Reads etcd's stream on a thread of its own, so that a slow store cannot keep it open: while it is open, etcd reuses no pages, and its
@@ -16,7 +19,7 @@ import java.util.Optional;
  */
 final class Spool implements AutoCloseable {
     private static final int BUFFER_BYTES = 128 * 1024;
-    private static final long POLL_MILLIS = 100;
+    private static final Duration POLL = Duration.ofMillis(100);
 
     /** A larger database has more room to grow, so the store gets another second for this many bytes. */
     private static final long BYTES_PER_SECOND = 5_000_000;
@@ -48,6 +51,9 @@ final class Spool implements AutoCloseable {
     /** Follows what the file holds. */
     private ByteBuffer offered = ByteBuffer.allocate(0);
 
+    /** Each thread waits for it outside the monitor, until the other one has done something. */
+    private CompletableFuture<Boolean> change = new CompletableFuture<>();
+
     private long size;
     private Duration waited = Duration.ZERO;
     private boolean filled;
@@ -62,9 +68,7 @@ final class Spool implements AutoCloseable {
     /** Starts to read, and closes the member's stream as soon as that has ended or failed. */
     static Spool start(MemberSnapshot member, Limits limits, Filler filler) {
         Spool spool = new Spool(limits);
-        Thread thread = new Thread(() -> spool.fill(member, filler), "snapshot-reader");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("snapshot-reader", Executors.callable(() -> spool.fill(member, filler)));
         return spool;
     }
 
@@ -91,25 +95,28 @@ final class Spool implements AutoCloseable {
     private synchronized void end(Optional<Throwable> reason) {
         filled = true;
         failure = reason;
-        notifyAll();
+        changed();
     }
 
-    private synchronized void offer(ByteBuffer bytes) throws IOException {
-        offered = bytes;
-        size += bytes.remaining();
-        notifyAll();
-        while (bytes.hasRemaining()) {
-            if (closed) {
-                throw new IOException("the upload has ended");
-            }
-            if (waited.compareTo(limits.patience()) >= 0 && file.append(bytes)) {
-                return;
-            }
-            requireInTime();
-            long start = System.nanoTime();
-            await();
-            waited = waited.plusNanos(System.nanoTime() - start);
+    private void offer(ByteBuffer bytes) throws IOException {
+        synchronized (this) {
+            offered = bytes;
+            size += bytes.remaining();
+            changed();
         }
+        for (var next = nextChange(); !isTaken(bytes); next = nextChange()) {
+            requireInTime();
+            Supplier<Duration> waiting = Threads.stopwatch();
+            Threads.endsWithin(next, POLL);
+            waited = waited.plus(waiting.get());
+        }
+    }
+
+    private synchronized boolean isTaken(ByteBuffer bytes) throws IOException {
+        if (closed) {
+            throw new IOException("the upload has ended");
+        }
+        return !bytes.hasRemaining() || (waited.compareTo(limits.patience()) >= 0 && file.append(bytes));
     }
 
     private void requireInTime() throws IOException {
@@ -128,15 +135,23 @@ final class Spool implements AutoCloseable {
     /** Writes everything, at the pace of the target. Fails if reading has failed. */
     void transferTo(OutputStream target) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        while (take(buffer.clear())) {
+        while (awaitAndTake(buffer.clear())) {
             target.write(buffer.array(), 0, buffer.position());
         }
     }
 
-    private synchronized boolean take(ByteBuffer into) throws IOException {
-        while (file.isEmpty() && !offered.hasRemaining() && !filled) {
-            await();
+    private boolean awaitAndTake(ByteBuffer into) throws IOException {
+        for (var next = nextChange(); isEmptyForNow(); next = nextChange()) {
+            Threads.await(next);
         }
+        return take(into);
+    }
+
+    private synchronized boolean isEmptyForNow() {
+        return file.isEmpty() && !offered.hasRemaining() && !filled;
+    }
+
+    private synchronized boolean take(ByteBuffer into) throws IOException {
         if (failure.isPresent()) {
             if (failure.get() instanceof RuntimeException unchecked) {
                 throw unchecked;
@@ -150,24 +165,23 @@ final class Spool implements AutoCloseable {
         } else {
             file.take(into);
         }
-        notifyAll();
+        changed();
         return into.position() > 0;
     }
 
-    @SuppressWarnings("WaitNotInLoop") // Both callers have the loop.
-    private synchronized void await() throws InterruptedIOException {
-        try {
-            wait(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the snapshot was interrupted");
-        }
+    private synchronized CompletableFuture<Boolean> nextChange() {
+        return change;
+    }
+
+    private synchronized void changed() {
+        change.complete(true);
+        change = new CompletableFuture<>();
     }
 
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        notifyAll();
+        changed();
         file.close();
     }
 }
