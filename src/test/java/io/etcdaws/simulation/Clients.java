@@ -34,16 +34,22 @@ final class Clients {
 
     /** Puts one key, so that there is always a new revision, and sometimes deletes another with it. */
     void write(SimulatedEtcd via) {
-        int number = writes.size();
+
         Map<String, String> values = new TreeMap<>();
         if (random.nextInt(3) == 0) {
             values.put("/app/" + random.nextInt(KEYS), "");
         }
-        values.put("/app/" + random.nextInt(KEYS), "value " + number);
+        values.put("/app/" + random.nextInt(KEYS), "value " + writes.size());
+        write(via, values);
+    }
+
+    /** The program is a client, too. */
+    CompletionStage<Void> write(SimulatedEtcd via, Map<String, String> values) {
+        int number = writes.size();
         Instant sentAt = world.time.instant();
         writes.add(new Write(via.disk.cluster, values, sentAt, Optional.empty()));
         CompletionStage<Entry> written = world.api.write(via, keys -> keys.write(values));
-        written.thenAccept(entry -> {
+        return written.thenAccept(entry -> {
             Receipt receipt = new Receipt(entry.state().keys().revision(), world.time.instant());
             writes.set(number, new Write(via.disk.cluster, values, sentAt, Optional.of(receipt)));
             world.each(invariant -> invariant.acknowledged(entry));

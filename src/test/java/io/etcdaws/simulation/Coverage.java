@@ -31,6 +31,9 @@ final class Coverage {
     /** The lowest seed that needed each excuse. */
     private final Map<Excuse, Long> samples = new ConcurrentHashMap<>();
 
+    /** How often each job ran, and what the jobs did. */
+    final Map<String, Long> work = new ConcurrentHashMap<>();
+
     final LongAdder schedules = new LongAdder();
     final LongAdder rounds = new LongAdder();
 
@@ -50,6 +53,10 @@ final class Coverage {
             rules.merge(decision.reason().rule(), 1L, Long::sum);
             decisions.merge(name(decision), 1L, Long::sum);
         });
+    }
+
+    void acted(String what) {
+        work.merge(what, 1L, Long::sum);
     }
 
     void excused(Excuse excuse, long seed) {
@@ -79,6 +86,8 @@ final class Coverage {
             System.out.printf("  %-24s %9s%n", rule, rules.getOrDefault(rule, 0L));
         }
         System.out.println("decisions: " + new TreeMap<>(decisions));
+        System.out.println("how often each job ran, and what the jobs did:");
+        new TreeMap<>(work).forEach((what, count) -> System.out.printf("  %9s  %s%n", count, what));
         System.out.println("how often each guard fired, and how often that changed the decision:");
         for (Guard guard : Guard.values()) {
             System.out.printf(

@@ -37,6 +37,9 @@ final class DataDisk {
     /** Which wrong values the database has; 0 if none. A member that copies the database gets the same. */
     int wrongValues;
 
+    /** What a defragmentation would free. */
+    long unusedBytes;
+
     /** The latest term in which this member has voted or followed. */
     int term;
 

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
  * except the probe require a member that serves clients.
  */
 final class EtcdApi {
-    private static final long LOCK_LIFE = 15_000;
+    static final long LOCK_LIFE = 15_000;
     private static final long WRITE_TIMEOUT = 7_000;
 
     private final EtcdModel etcd;
@@ -67,8 +67,12 @@ final class EtcdApi {
                 etcd.version.text,
                 disk.term,
                 Objects.requireNonNull(disk.committed).index(),
-                new Database(1, 1, full, alarm),
+                database(disk),
                 Api.V3);
+    }
+
+    Database database(DataDisk disk) {
+        return new Database(1 + disk.unusedBytes, 1, full, alarm);
     }
 
     CompletableFuture<MemberList> members(SimulatedEtcd process, boolean quorumRead) {
@@ -147,7 +151,7 @@ final class EtcdApi {
         return full || alarm || fullAt >= moment;
     }
 
-    CompletableFuture<LockAttempt> lock(SimulatedEtcd process, String holder, long until) {
+    CompletableFuture<LockAttempt> lock(SimulatedEtcd process, String holder, long life, long until) {
         if (alarm) {
             return refuse(Kind.CORRUPT, "corrupt cluster");
         }
@@ -156,7 +160,7 @@ final class EtcdApi {
         }
         locks++;
         String handle = holder + "/" + locks;
-        return etcd.propose(process, Optional.empty(), state -> locked(state, holder, handle), until)
+        return etcd.propose(process, Optional.empty(), state -> locked(state, holder, handle, life), until)
                 .thenApply(entry -> {
                     ClusterState.Held by = entry.state().lock().orElseThrow();
                     return by.handle().equals(handle)
@@ -165,11 +169,11 @@ final class EtcdApi {
                 });
     }
 
-    private ClusterState locked(ClusterState state, String holder, String handle) {
+    private ClusterState locked(ClusterState state, String holder, String handle, long life) {
         long now = etcd.time.now();
         return state.lock().filter(lock -> lock.until() > now).isPresent()
                 ? state
-                : state.withLock(Optional.of(new ClusterState.Held(holder, handle, now + LOCK_LIFE)));
+                : state.withLock(Optional.of(new ClusterState.Held(holder, handle, now + life)));
     }
 
     CompletableFuture<Void> unlock(SimulatedEtcd process, Lock lock, long until) {
@@ -187,7 +191,7 @@ final class EtcdApi {
                 etcd.time.now() + WRITE_TIMEOUT);
     }
 
-    private static <T> CompletableFuture<T> refuse(Kind kind, String message) {
+    static <T> CompletableFuture<T> refuse(Kind kind, String message) {
         return CompletableFuture.failedFuture(new EtcdException(kind, "etcdserver: " + message));
     }
 }

@@ -124,6 +124,7 @@ final class EtcdModel {
     void kill(SimulatedEtcd process) {
         processes.remove(process.address(), process);
         process.machine.etcd = null;
+        process.progressed();
         wake();
     }
 
@@ -325,6 +326,7 @@ final class EtcdModel {
     }
 
     private void completeApplied(SimulatedEtcd process) {
+        process.progressed();
         Entry applied = process.disk.committed;
         for (Uncommitted one : List.copyOf(uncommitted)) {
             if (one.proposal.via == process && applied != null && applied.holds(one.entry)) {

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Connects one copy of the program to etcd. The network may be partitioned, lossy or slow. */
-final class EtcdPort implements EtcdClient {
+class EtcdPort implements EtcdClient {
     private static final PeerState SILENT = new PeerState.Silent("no answer");
 
-    private final Simulation world;
-    private final Program program;
+    final Simulation world;
+    final Program program;
 
     /** Whether a membership change is in progress. */
     private boolean changing;
@@ -117,7 +117,7 @@ final class EtcdPort implements EtcdClient {
     public CompletionStage<LockAttempt> lock(Endpoint via, String holder) {
         changing = true;
         long until = answeredUntil();
-        return ask(via, member -> world.api.lock(member, holder, until));
+        return ask(via, member -> world.api.lock(member, holder, EtcdApi.LOCK_LIFE, until));
     }
 
     @Override
@@ -127,12 +127,12 @@ final class EtcdPort implements EtcdClient {
         return ask(via, member -> world.api.unlock(member, lock, until));
     }
 
-    private long answeredUntil() {
+    long answeredUntil() {
         return world.time.now() + Program.CHANGE_TIMEOUT.toMillis();
     }
 
     /** Calls a member's client port, which hangs until the member has had quorum. */
-    private <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+    <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
         return askProcess(via, process -> process.ready ? question.apply(process) : new CompletableFuture<>());
     }
 
@@ -180,13 +180,13 @@ final class EtcdPort implements EtcdClient {
         }
     }
 
-    private void fail(CompletableFuture<?> answer, Kind kind, String message) {
+    void fail(CompletableFuture<?> answer, Kind kind, String message) {
         if (!answer.isDone()) {
             program.deliver(() -> answer.completeExceptionally(new EtcdException(kind, message)));
         }
     }
 
-    private boolean reachable(Address to) {
+    boolean reachable(Address to) {
         return world.network.connected(program.machine.address, to)
                 && world.machineAt(to)
                         .filter(there -> there.runs() && there.pausedUntil <= world.time.now())

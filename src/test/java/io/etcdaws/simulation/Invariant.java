@@ -56,6 +56,12 @@ abstract class Invariant {
     /** A restored cluster is about to start. */
     void restores(ClusterId cluster, boolean replace, long taggedAt) {}
 
+    /** A member stops answering, because a copy of the program defragments it. */
+    void defragments(Program program, SimulatedEtcd process) {}
+
+    /** The program is about to delete a file in the store. */
+    void deletes(String file) {}
+
     void round(Program program, Round round) {}
 
     void observed(Program program, Observation seen) {}

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A running etcd. */
@@ -32,6 +33,9 @@ final class SimulatedEtcd {
     /** The log index of each follower, while this member leads. */
     final Map<MemberId, Integer> matched = new HashMap<>();
 
+    /** Completes when it has applied more of the log, or has ended. */
+    CompletableFuture<Boolean> progress = new CompletableFuture<>();
+
     SimulatedEtcd(SimulatedInstance machine, DataDisk disk, String name, long startedAt) {
         this.machine = machine;
         this.disk = disk;
@@ -54,6 +58,13 @@ final class SimulatedEtcd {
     /** What it has applied. It must have a log, as every leader and voter has. */
     ClusterState state() {
         return Objects.requireNonNull(disk.committed).state();
+    }
+
+    void progressed() {
+        if (progress.getNumberOfDependents() > 0) {
+            progress.complete(true);
+            progress = new CompletableFuture<>();
+        }
     }
 
     boolean leads() {

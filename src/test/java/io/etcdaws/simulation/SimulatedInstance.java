@@ -115,6 +115,9 @@ final class SimulatedInstance {
     /** Whether writing the peers file fails. */
     boolean fileUnwritable;
 
+    /** Since when its disk is slow, in milliseconds. */
+    long slowSince = Long.MAX_VALUE;
+
     SimulatedInstance(int number, Address address, String zone) {
         this.id = new InstanceId("i-%08x".formatted(number));
         this.address = address;

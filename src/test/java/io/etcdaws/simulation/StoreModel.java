@@ -111,8 +111,10 @@ final class StoreModel {
         @Override
         public void delete(String name) throws IOException {
             gate.pass();
-            if (files.remove(name) != null) {
+            if (files.containsKey(name)) {
                 world.note("store", "deletes " + name);
+                world.each(invariant -> invariant.deletes(name));
+                files.remove(name);
             }
         }
 

@@ -1,0 +1,248 @@
+package io.etcdaws.simulation;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.etcdaws.etcd.ChangeSource;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.EtcdException.Kind;
+import io.etcdaws.etcd.KeysHash;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.etcd.MemberMetrics;
+import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.etcd.MemberStatus;
+import io.etcdaws.etcd.Watch;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Endpoint;
+import io.etcdaws.model.MemberId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** Connects the jobs of one copy of the program to etcd. A call that no fault delays is answered at once, which saves switching threads. */
+final class MaintenancePort extends EtcdPort implements MaintenanceClient {
+    static final long QUOTA = 2_000_000_000;
+    private static final String LOG_WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket";
+
+    private final RandomGenerator random;
+
+    MaintenancePort(Simulation world, Program program) {
+        super(world, program);
+        this.random = new SplittableRandom(world.plan.seed() + program.startedAt);
+    }
+
+    @Override
+    public CompletionStage<LockAttempt> lock(Endpoint via, String holder, Duration timeToLive) {
+        long until = answeredUntil();
+        return ask(via, member -> world.api.lock(member, holder, timeToLive.toMillis(), until));
+    }
+
+    @Override
+    public CompletionStage<MemberSnapshot> snapshot(Endpoint via) {
+        return read(
+                via,
+                member -> new MemberSnapshot(
+                        member.disk.cluster,
+                        member.self(),
+                        member.disk.members(),
+                        world.etcd.version.text,
+                        member.state().keys().revision(),
+                        EtcdStream.snapshot(member, Duration.ofMillis(random.nextLong(200, 8_000)))));
+    }
+
+    @Override
+    public CompletionStage<Void> preload(Endpoint of, Duration deadline) {
+        return completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<KeysHash> hash(Endpoint via, long revision, Duration deadline) {
+        return ask(via, member -> {
+            Keys keys = member.state().keys();
+            if (revision > keys.revision()) {
+                return EtcdApi.refuse(Kind.INVALID, "mvcc: required revision is a future revision");
+            }
+            return revision > 0 && revision <= keys.compacted()
+                    ? EtcdApi.refuse(Kind.INVALID, "mvcc: required revision has been compacted")
+                    : completedFuture(keys.hash(revision == 0 ? keys.revision() : revision, member.disk.wrongValues));
+        });
+    }
+
+    @Override
+    public CompletionStage<MemberStatus> status(Endpoint of) {
+        return read(
+                of,
+                member -> new MemberStatus(
+                        member.disk.cluster,
+                        member.self(),
+                        Optional.ofNullable(member.leader),
+                        !member.voter(),
+                        member.disk.term,
+                        Objects.requireNonNull(member.disk.committed).index(),
+                        member.state().keys().revision(),
+                        world.api.database(member.disk),
+                        world.etcd.version.text));
+    }
+
+    @Override
+    public CompletionStage<List<String>> keys(Endpoint via, String prefix) {
+        return read(
+                via,
+                member -> member.state().keys().values().keySet().stream()
+                        .filter(key -> key.startsWith(prefix))
+                        .toList());
+    }
+
+    @Override
+    public CompletionStage<Void> put(Endpoint via, String key, String value) {
+        return ask(
+                via, member -> world.clients.write(member, Map.of(key, value)).toCompletableFuture());
+    }
+
+    @Override
+    public CompletionStage<Void> delete(Endpoint via, String key) {
+        return put(via, key, "");
+    }
+
+    /** The alarm names no member, as in older versions. */
+    @Override
+    public CompletionStage<Set<MemberId>> corruptMembers(Endpoint via) {
+        return withQuorum(
+                via, member -> world.api.database(member.disk).corrupt() ? Set.of(new MemberId(0)) : Set.of());
+    }
+
+    @Override
+    public CompletionStage<Void> endCorrupt(Endpoint via, Set<MemberId> members) {
+        return withQuorum(via, member -> {
+                    world.note(program.machine.id.value(), "ends the alarm");
+                    world.api.alarm(false);
+                    return member;
+                })
+                .thenRun(() -> {});
+    }
+
+    /** While the database is full, the next write raises the alarm again. */
+    @Override
+    public CompletionStage<Void> endNoSpace(Endpoint via) {
+        return withQuorum(via, member -> member).thenRun(() -> {});
+    }
+
+    @Override
+    public CompletionStage<Void> defragment(Endpoint via) {
+        return ask(via, member -> {
+            world.note(program.machine.id.value(), "defragments " + member.machine);
+            world.coverage.acted("defragmented a member");
+            world.each(invariant -> invariant.defragments(program, member));
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            member.frozen = true;
+            world.etcd.wake();
+            world.time.after(random.nextLong(500, 4_500), () -> {
+                if (member.machine.etcd == member) {
+                    member.disk.unusedBytes = 0;
+                    world.thaw(member);
+                    done.complete(null);
+                }
+            });
+            return done;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
+        world.coverage.acted("moved the leadership");
+        return super.transferLeadership(leader, target);
+    }
+
+    /** A member writes to its log ten times a second. */
+    @Override
+    public CompletionStage<MemberMetrics> metrics(Endpoint of) {
+        return read(of, member -> {
+            long now = world.time.now();
+            long fastFor = Math.max(0, Math.min(now, member.machine.slowSince) - member.startedAt);
+            return new MemberMetrics(
+                    Map.of(
+                            "etcd_server_quota_backend_bytes",
+                            (double) QUOTA,
+                            LOG_WRITES + "{le=\"0.128\"}",
+                            fastFor / 100.0,
+                            LOG_WRITES + "{le=\"+Inf\"}",
+                            (now - member.startedAt) / 100.0),
+                    Optional.empty());
+        });
+    }
+
+    /** The model has neither leases nor users. */
+    @Override
+    public ChangeSource changesOf(Endpoint via) {
+        return new ChangeSource() {
+            @Override
+            public Position position() {
+                return EtcdException.await(read(
+                        via,
+                        member -> new Position(
+                                member.disk.cluster, member.state().keys().revision())));
+            }
+
+            @Override
+            public Watch watch(ClusterId cluster, long revision) {
+                return EtcdException.await(read(via, member -> new Watch(EtcdStream.watch(member, revision), cluster)));
+            }
+
+            @Override
+            public OptionalLong timeToLive(long lease) {
+                return OptionalLong.empty();
+            }
+
+            @Override
+            public long usersVersion(OptionalLong last) {
+                return EtcdException.await(read(via, member -> 2L));
+            }
+
+            @Override
+            public CompletionStage<KeysHash> hash(long revision) {
+                return MaintenancePort.this.hash(via, revision);
+            }
+
+            @Override
+            public MemberSnapshot snapshot() {
+                return EtcdException.await(MaintenancePort.this.snapshot(via));
+            }
+        };
+    }
+
+    private <T> CompletionStage<T> read(Endpoint via, Function<SimulatedEtcd, T> question) {
+        return ask(via, member -> completedFuture(question.apply(member)));
+    }
+
+    private <T> CompletionStage<T> withQuorum(Endpoint via, Function<SimulatedEtcd, T> question) {
+        return ask(
+                via,
+                member -> world.etcd.healthy(member)
+                        ? completedFuture(question.apply(member))
+                        : new CompletableFuture<>());
+    }
+
+    @Override
+    <T> CompletionStage<T> ask(Endpoint via, Function<SimulatedEtcd, CompletableFuture<T>> question) {
+        Address to = world.resolve(via.address());
+        Optional<SimulatedEtcd> member = world.etcd.at(to).filter(SimulatedEtcd::serves);
+        if (!program.alive() || world.calls.lost + world.calls.slow > 0 || member.isEmpty() || !reachable(to)) {
+            return super.ask(via, question);
+        }
+        CompletableFuture<T> answer = question.apply(member.get()).copy();
+        if (!answer.isDone()) {
+            world.time.after(
+                    Program.CHANGE_TIMEOUT.toMillis(), () -> fail(answer, Kind.TIMED_OUT, "no answer in time"));
+        }
+        return answer;
+    }
+}
