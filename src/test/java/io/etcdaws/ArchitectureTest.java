@@ -17,6 +17,8 @@ import io.etcdaws.rules.membership.Decider;
 import io.etcdaws.rules.membership.ImpureSamples;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,7 @@ class ArchitectureTest {
                     List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes", "maintenance")),
             entry("undo", List.of("etcd", "reconcile", "snapshot", "changes")),
             entry("management", List.of("etcd", "reconcile", "view")),
-            entry("sandbox", List.of("view")),
+            entry("sandbox", List.of("os", "view")),
             entry("config", List.of("aws", "etcd", "peersfile", "datadir", "reconcile")),
             entry("logging", List.of("config")));
 
@@ -107,6 +109,36 @@ class ArchitectureTest {
                 .map(sample -> dynamicTest(
                         sample.getName(),
                         () -> assertTrue(report.contains(sample.getDescription()), sample.getName() + " is allowed")));
+    }
+
+    @Test
+    void onlyChildProcessStartsPrograms() {
+        assertEquals(
+                Set.of(
+                        "ChildProcess",
+                        "Relaunch", // Its child is this program, which must get a signal and the time to finish.
+                        "ClassArchive", // Its child outlives this process.
+                        "WebServer", // So does the browser.
+                        "WorkDirectory", // So does the shell that restores the terminal.
+                        "ProcessTree"), // The sandbox supervises its services, as systemd would.
+                usersOf("java.lang.(ProcessBuilder.start|Runtime.exec).*"));
+    }
+
+    @Test
+    void onlyScratchDirectoryMakesScratchSpace() {
+        assertEquals(Set.of("ScratchDirectory"), usersOf("java.*(createTempDirectory|deleteOnExit).*"));
+        // Their files lose their name at once, or are renamed into place.
+        assertEquals(
+                Set.of("AtomicFile", "DirectoryStore", "NamelessFile", "ScratchFile"),
+                usersOf("java.*createTempFile.*"));
+    }
+
+    private static Set<String> usersOf(String method) {
+        return PROGRAM.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access -> access.getTarget().getFullName().matches(method))
+                .map(access -> access.getOriginOwner().getSimpleName())
+                .collect(Collectors.toSet());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.etcdaws.assembly;
 import io.etcdaws.config.Overrides;
 import io.etcdaws.config.Settings;
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.AtExit;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -93,6 +94,7 @@ public final class ReconcilerRunner {
         system.terminate();
         completesWithin(TIME_TO_STOP_BY_SIGNAL, system.getWhenTerminated());
         if (untilSignal) {
+            AtExit.closeAll();
             // Java would exit with 143, which service managers treat as a failure.
             Runtime.getRuntime().halt(ExitCode.DONE.code());
         }

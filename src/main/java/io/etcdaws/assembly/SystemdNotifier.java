@@ -1,6 +1,6 @@
 package io.etcdaws.assembly;
 
-import io.etcdaws.model.Describe;
+import io.etcdaws.os.ChildProcess;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import java.io.IOException;
@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,21 +88,13 @@ final class SystemdNotifier implements RoundListener {
         List<String> command = new ArrayList<>(List.of("systemd-notify"));
         command.addAll(news);
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (!process.waitFor(LONGEST.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroyForcibly();
-                return Optional.of("systemd-notify did not finish within " + Describe.duration(LONGEST));
-            }
-            int code = process.exitValue();
+            int code = ChildProcess.run(new ProcessBuilder(command), LONGEST, "Check systemctl status")
+                    .exitCode();
             return code == 0 ? Optional.empty() : Optional.of("systemd-notify failed with exit code " + code);
+        } catch (ChildProcess.TimedOut | CancellationException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Optional.of(e + ". Install systemd-notify, or change Type= in the unit");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of("it was interrupted");
         }
     }
 }

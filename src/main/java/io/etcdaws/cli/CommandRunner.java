@@ -6,6 +6,7 @@ import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.TypedPath;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.os.AtExit;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.snapshot.Drill;
@@ -36,6 +37,9 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         } catch (InvalidPathException e) {
             return refuse("'" + e.getInput() + "': " + TypedPath.NOT_ENCODABLE, format);
         } catch (Exception | Error e) {
+            if (AtExit.hasBegun()) {
+                return ExitCode.FAILED; // A signal has cancelled the command, and decides the exit code.
+            }
             log().error("this is a bug, please report it", e);
             return print(Report.NOTHING.failing(ExitCode.BUG, "this is a bug, please report it: " + e), format);
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.AtExit;
 import io.etcdaws.reconcile.ExitCode;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ public final class ProcessExit {
                 "etcd-aws did not finish within {} and is stopped (exit code {})",
                 Describe.duration(limit),
                 ExitCode.TIMED_OUT.code());
+        AtExit.closeAll();
         Runtime.getRuntime().halt(ExitCode.TIMED_OUT.code());
     }
 

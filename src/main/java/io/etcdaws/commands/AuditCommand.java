@@ -52,7 +52,7 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, InterruptedException {
+    public Plan plan(Session session) throws CommandFailed {
         UnitEnvironment environment = new UnitEnvironment(session.environment());
         List<String> groups =
                 new ArrayList<>(List.of(environment.require("ETCD_AWS_AUDIT_LOG", "/etc/etcd-aws/audit.env")));
@@ -67,8 +67,7 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
         }
     }
 
-    private static List<SystemdJournal.Line> readUnsent(Session session, Optional<String> cursor)
-            throws IOException, InterruptedException {
+    private static List<SystemdJournal.Line> readUnsent(Session session, Optional<String> cursor) throws IOException {
         List<SystemdJournal.Line> lines = new ArrayList<>();
         try (SystemdJournal journal = SystemdJournal.open(session.environment(), cursor, false)) {
             for (var line = journal.next();

@@ -81,7 +81,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     }
 
     @Override
-    public Plan plan(Session session) throws CommandFailed, InterruptedException {
+    public Plan plan(Session session) throws CommandFailed {
         Endpoints endpoints = find(session);
         String text =
                 session.invocation().value(FORMAT).orElse(EndpointsFormat.PLAIN).render(endpoints);
@@ -94,7 +94,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         return session.invocation().value(option).filter(value -> !value.isEmpty());
     }
 
-    private static Endpoints find(Session session) throws CommandFailed, InterruptedException {
+    private static Endpoints find(Session session) throws CommandFailed {
         Optional<String> group = given(session, GROUP);
         String file = session.invocation().value(FILE).orElse(PEERS_FILE);
         List<Endpoints.Host> hosts = group.isPresent() ? inGroup(session, group.get()) : inFile(session, file);
@@ -106,8 +106,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
         }
     }
 
-    private static List<Endpoints.Host> inGroup(Session session, String group)
-            throws CommandFailed, InterruptedException {
+    private static List<Endpoints.Host> inGroup(Session session, String group) throws CommandFailed {
         try {
             List<String> addresses = new GroupAddresses(session.environment()).of(group);
             if (addresses.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.etcdaws.datadir;
 
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -36,32 +37,23 @@ public record EtcdOutput(Optional<Path> file) {
         }
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(Math.max(0, Files.size(file) - MOST_BYTES));
-            return lines(in);
+            return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         }
     }
 
     private static List<String> fromJournal() throws IOException {
-        Process journalctl = new ProcessBuilder(
-                        "timeout",
-                        "5",
-                        "journalctl",
-                        "--unit=etcd",
-                        "--identifier=etcd",
-                        "--since=-" + RECENT.toSeconds() + "s",
-                        "--lines=300",
-                        "--output=cat",
-                        "--quiet")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (InputStream in = journalctl.getInputStream()) {
-            return lines(in);
-        } finally {
-            journalctl.destroy();
-        }
-    }
-
-    private static List<String> lines(InputStream in) throws IOException {
-        return new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8)
+        ProcessBuilder journalctl = new ProcessBuilder(
+                "journalctl",
+                "--unit=etcd",
+                "--identifier=etcd",
+                "--since=-" + RECENT.toSeconds() + "s",
+                "--lines=300",
+                "--output=cat",
+                "--quiet");
+        return ChildProcess.run(journalctl, Duration.ofSeconds(5), "Check systemd-journald")
+                .output()
                 .lines()
                 .toList();
     }

@@ -1,59 +1,69 @@
 package io.etcdaws.node;
 
-import java.io.BufferedReader;
+import io.etcdaws.os.ChildProcess;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Runs programs as child processes with this environment. */
-public record Processes(Map<String, String> environment) implements Programs {
+public record Processes(Map<String, String> environment, Function<List<String>, Duration> limits) implements Programs {
     private static final int NOT_FOUND = 127;
+    private static final String ADVICE = "See journalctl -e for the cause, then run the command again";
+
+    /** They install, download, format, or wait for etcd and its data. */
+    private static final Set<String> SLOW = Set.of("apt-get", "curl", "mkfs.ext4", "systemctl", "etcd-aws");
+
+    public Processes(Map<String, String> environment) {
+        this(environment, Processes::limitOf);
+    }
+
+    static Duration limitOf(List<String> command) {
+        if (command.get(0).equals("timeout") || command.contains("--timeout")) {
+            return Duration.ofDays(7); // It has its own limit, which the operator may have chosen.
+        }
+        return SLOW.contains(new File(command.get(0)).getName()) ? Duration.ofHours(2) : Duration.ofMinutes(10);
+    }
 
     @Override
     public Result run(List<String> command, Map<String, String> variables) throws IOException {
         ProcessBuilder builder = builder(command);
         builder.environment().putAll(variables);
-        Process process;
+        ChildProcess child;
         try {
-            process = builder.start();
+            child = ChildProcess.start(builder);
         } catch (IOException e) {
             return new Result(NOT_FOUND, "", String.valueOf(e.getMessage()));
         }
-        process.getOutputStream().close();
-        // Both are read at once, because a program blocks if either pipe is full.
-        FutureTask<String> errors = new FutureTask<>(() -> read(process.getErrorStream()));
-        new Thread(errors, "errors of " + command.get(0)).start();
-        try {
-            String output = read(process.getInputStream());
-            return new Result(process.waitFor(), output, errors.get());
-        } catch (ExecutionException e) {
-            throw new IOException("cannot read the errors of " + command.get(0), e);
-        } catch (InterruptedException e) {
-            process.destroy();
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(command.get(0) + " was interrupted");
-        }
+        ChildProcess.Ended ended = child.await(limits.apply(command), ADVICE);
+        return new Result(ended.exitCode(), ended.output(), ended.errors());
     }
 
     /** Passes each line on at once, because the program may wait for minutes. */
     @Override
     public Result show(List<String> command, Consumer<String> lines) throws IOException {
-        Process process = builder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        StringBuilder printed = new StringBuilder();
-        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-            for (String line = output.readLine(); line != null; line = output.readLine()) {
-                lines.accept(line);
-                printed.append(line).append('\n');
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        Consumer<byte[]> reader = bytes -> {
+            printed.writeBytes(bytes);
+            for (byte next : bytes) {
+                line.write(next);
+                if (next == '\n') {
+                    line.toString(StandardCharsets.UTF_8).lines().forEach(lines);
+                    line.reset();
+                }
             }
-        }
-        return new Result(process.onExit().join().exitValue(), printed.toString(), "");
+        };
+        int code = ChildProcess.start(builder(command).redirectErrorStream(true))
+                .await(limits.apply(command), ADVICE, reader, reader);
+        line.toString(StandardCharsets.UTF_8).lines().forEach(lines);
+        return new Result(code, printed.toString(StandardCharsets.UTF_8), "");
     }
 
     private ProcessBuilder builder(List<String> command) {
@@ -61,11 +71,5 @@ public record Processes(Map<String, String> environment) implements Programs {
         builder.environment().clear();
         builder.environment().putAll(environment);
         return builder;
-    }
-
-    private static String read(InputStream stream) throws IOException {
-        try (stream) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 }

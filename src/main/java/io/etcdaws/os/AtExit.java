@@ -51,6 +51,10 @@ public final class AtExit {
         OPEN.remove(closed);
     }
 
+    public static boolean hasBegun() {
+        return begun;
+    }
+
     /** Work that loses its programs or files at the end is cancelled. It has not failed. */
     public static void cancelIfBegun() {
         if (begun) {

@@ -56,6 +56,11 @@ public final class ScratchDirectory implements Closeable {
         }
     }
 
+    /** Contains the {@link #path} and the lock. */
+    public Path top() {
+        return top;
+    }
+
     public Path path() {
         return top.resolve(FILES);
     }

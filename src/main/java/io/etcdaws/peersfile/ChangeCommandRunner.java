@@ -1,14 +1,13 @@
 package io.etcdaws.peersfile;
 
+import io.etcdaws.os.Threads;
 import io.etcdaws.peersfile.ChangeCommand.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -28,17 +27,16 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
 
     private record Ended(Result result) implements Command {}
 
-    private record Running(ChangeExecution execution, List<ActorRef<Result>> replyTo) {}
+    private record Running(Threads.Task<Result> execution, List<ActorRef<Result>> replyTo) {}
 
     private final ChangeCommand command;
-    private final Executor blocking;
+
     private Optional<Running> running = Optional.empty();
     private List<ActorRef<Result>> waiting = new ArrayList<>();
 
     private ChangeCommandRunner(ActorContext<Command> context, ChangeCommand command) {
         super(context);
         this.command = command;
-        this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     }
 
     public static Behavior<Command> create(ChangeCommand command) {
@@ -63,11 +61,11 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
     }
 
     private void begin() {
-        ChangeExecution execution = new ChangeExecution(command);
+        Threads.Task<Result> execution = Threads.start("change-command", new ChangeExecution(command)::run);
         running = Optional.of(new Running(execution, waiting));
         waiting = new ArrayList<>();
-        CompletableFuture<Result> run = CompletableFuture.supplyAsync(execution::run, blocking)
-                .exceptionally(failure -> Result.notStarted("unexpected error: " + failure));
+        CompletableFuture<Result> run =
+                execution.result().exceptionally(failure -> Result.notStarted("unexpected error: " + failure));
         getContext().pipeToSelf(run, (result, never) -> new Ended(result));
     }
 
@@ -81,7 +79,7 @@ public final class ChangeCommandRunner extends AbstractBehavior<ChangeCommandRun
     }
 
     private Behavior<Command> onPostStop(PostStop signal) {
-        running.ifPresent(it -> it.execution().kill());
+        running.ifPresent(it -> it.execution().cancel());
         return this;
     }
 }

@@ -4,7 +4,7 @@ import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.os.ChildProcess;
-import io.etcdaws.os.Threads;
+import io.etcdaws.os.Retry;
 import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /** The installed etcd with a data directory, where only this machine can reach it. Closing kills it. */
 final class ScratchProcess implements AutoCloseable {
@@ -127,12 +126,11 @@ final class ScratchProcess implements AutoCloseable {
      * @param failure what it means if etcd ends or the time is up. etcd's own reason is added
      */
     void await(BooleanSupplier condition, Duration limit, String failure) throws IOException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Retry retry = Retry.within(limit, POLL);
         while (!condition.getAsBoolean()) {
-            if (!started.etcd().process().isAlive() || waited.get().compareTo(limit) > 0) {
+            if (!started.etcd().process().isAlive() || !retry.pause()) {
                 failOrStartAgain(failure);
             }
-            Threads.sleep(POLL);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Scanner;
+import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 
 /** Shows the sandbox: redraws a terminal, or prints new lines elsewhere. */
@@ -74,7 +76,7 @@ final class Display {
     private static boolean isTerminal() {
         ProcessBuilder test = new ProcessBuilder("sh", "-c", "test -t 0 && test -t 1").inheritIO();
         try {
-            return test.start().onExit().join().exitValue() == 0;
+            return askTerminal(test).exitCode() == 0;
         } catch (IOException e) {
             return false;
         }
@@ -82,11 +84,15 @@ final class Display {
 
     private static Optional<Size> askStty() {
         ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(ProcessBuilder.Redirect.INHERIT);
-        try (Scanner numbers = new Scanner(stty.start().inputReader())) {
+        try (Scanner numbers = new Scanner(askTerminal(stty).output())) {
             return Optional.of(new Size(numbers.nextInt(), numbers.nextInt()));
-        } catch (IOException | NoSuchElementException e) {
+        } catch (IOException | NoSuchElementException | CancellationException e) {
             return Optional.empty();
         }
+    }
+
+    private static ChildProcess.Ended askTerminal(ProcessBuilder question) throws IOException {
+        return ChildProcess.run(question, Duration.ofSeconds(10), "Use another terminal");
     }
 
     boolean isLive() {

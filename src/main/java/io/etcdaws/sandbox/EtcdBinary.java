@@ -2,11 +2,12 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
+import io.etcdaws.os.ChildProcess;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,10 +55,9 @@ record EtcdBinary(Path path, String version) {
 
     private static String askForVersion(Path etcd) {
         try {
-            Process process = new ProcessBuilder(etcd.toString(), "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            ProcessBuilder command = new ProcessBuilder(etcd.toString(), "--version").redirectErrorStream(true);
+            return ChildProcess.run(command, Duration.ofMinutes(1), "Check that it is etcd")
+                    .output();
         } catch (IOException e) {
             throw new SandboxException(etcd + " cannot be started: " + e.getMessage() + ". " + HOW_TO_GET_IT);
         }

@@ -1,17 +1,17 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.os.ChildProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Starts, signals and kills a process with its descendants. */
+/** Starts and signals a process with its descendants. */
 public final class ProcessTree {
-    private static final int SECONDS_TO_END = 30;
 
     private ProcessTree() {}
 
@@ -25,12 +25,11 @@ public final class ProcessTree {
     }
 
     static List<Long> pids(Process root) {
-        return handles(root).stream().map(ProcessHandle::pid).toList();
-    }
 
-    private static List<ProcessHandle> handles(Process root) {
         return root.isAlive()
-                ? Stream.concat(Stream.of(root.toHandle()), root.descendants()).toList()
+                ? Stream.concat(Stream.of(root.toHandle()), root.descendants())
+                        .map(ProcessHandle::pid)
+                        .toList()
                 : List.of();
     }
 
@@ -41,7 +40,11 @@ public final class ProcessTree {
         }
         Stream<String> kill =
                 Stream.concat(Stream.of("kill", "-" + signal), pids.stream().map(String::valueOf));
-        awaitEnd(start(new ProcessBuilder(kill.toList())));
+        try {
+            ChildProcess.run(new ProcessBuilder(kill.toList()), Duration.ofSeconds(30), "Try again");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Process start(ProcessBuilder command) {
@@ -49,20 +52,6 @@ public final class ProcessTree {
             return command.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns when the root has exited. */
-    public static void kill(Process root) {
-        handles(root).forEach(ProcessHandle::destroyForcibly);
-        awaitEnd(root);
-    }
-
-    private static void awaitEnd(Process process) {
-        try {
-            process.waitFor(SECONDS_TO_END, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.sandbox;
 
 import static io.etcdaws.sandbox.SandboxException.require;
 
+import io.etcdaws.os.AtExit;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.EmulatedAws;
 import io.etcdaws.sandbox.aws.Refusal;
@@ -120,7 +121,7 @@ public final class Sandbox {
     }
 
     private End run() throws InterruptedException {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "clean-up"));
+        AtExit.add(this::cleanUp);
         try {
             welcome();
             loop();

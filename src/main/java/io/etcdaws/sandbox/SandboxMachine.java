@@ -1,5 +1,7 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.os.ChildProcess;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.sandbox.aws.CloudInstance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -185,7 +187,11 @@ final class SandboxMachine {
     /** Deletes etcd's data and restarts the machine. */
     void wipe() {
         powerOff();
-        WorkDirectory.delete(data());
+        try {
+            ScratchDirectory.deleteTree(data());
+        } catch (IOException e) {
+            throw new SandboxException("cannot delete " + data() + ": " + e);
+        }
         services.boot();
     }
 
@@ -200,7 +206,7 @@ final class SandboxMachine {
     }
 
     void powerOff() {
-        operatorCommand.ifPresent(ProcessTree::kill);
+        operatorCommand.ifPresent(ChildProcess::kill);
         services.powerOff();
         killEtcd();
     }

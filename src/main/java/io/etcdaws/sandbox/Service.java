@@ -1,5 +1,6 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.os.ChildProcess;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -62,6 +63,6 @@ public final class Service {
     }
 
     public synchronized void kill() {
-        process.ifPresent(ProcessTree::kill);
+        process.ifPresent(ChildProcess::kill);
     }
 }

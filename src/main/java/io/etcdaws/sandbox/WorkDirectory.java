@@ -1,17 +1,15 @@
 package io.etcdaws.sandbox;
 
+import io.etcdaws.os.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The temporary directory, with a shell that cleans up if the sandbox is killed. */
-record WorkDirectory(Path directory, Process cleaner) {
+record WorkDirectory(ScratchDirectory scratch, Process cleaner) {
     private static final String CLEANER = """
             trap '' INT TERM HUP QUIT
             pids=
@@ -23,12 +21,16 @@ record WorkDirectory(Path directory, Process cleaner) {
 
     /** The shell prints the restoration, which restores the terminal. */
     static WorkDirectory make(String restoration) throws IOException {
-        Path directory = Files.createTempDirectory("etcd-aws-sandbox-");
-        Process cleaner = new ProcessBuilder("sh", "-c", CLEANER, directory.toString(), restoration)
+        ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY);
+        Process cleaner = new ProcessBuilder("sh", "-c", CLEANER, scratch.top().toString(), restoration)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        return new WorkDirectory(directory, cleaner);
+        return new WorkDirectory(scratch, cleaner);
+    }
+
+    Path directory() {
+        return scratch.path();
     }
 
     /** Updates the processes to kill. */
@@ -44,16 +46,10 @@ record WorkDirectory(Path directory, Process cleaner) {
 
     void delete() {
         cleaner.destroyForcibly();
-        delete(directory);
-    }
-
-    static void delete(Path path) {
-        List<Path> paths;
-        try (Stream<Path> walk = Files.walk(path)) {
-            paths = walk.sorted(Comparator.reverseOrder()).toList();
-        } catch (IOException | UncheckedIOException e) {
-            return;
+        try {
+            scratch.close();
+        } catch (IOException e) {
+            // The next sandbox deletes the rest.
         }
-        paths.forEach(each -> each.toFile().delete());
     }
 }

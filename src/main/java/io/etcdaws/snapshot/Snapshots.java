@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -396,6 +397,8 @@ public final class Snapshots {
             String report = drill.run(this, snapshot, seen);
             note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));
             return report;
+        } catch (CancellationException e) {
+            throw e; // That says nothing about the snapshot.
         } catch (IOException | RuntimeException e) {
             try {
                 note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));

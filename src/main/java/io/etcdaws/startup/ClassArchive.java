@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
+import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -62,14 +64,14 @@ record ClassArchive(Path jar, Path file) {
         List<String> command = Relaunch.java("-cp", jar.toString(), ClassArchive.class.getName());
         command.addAll(0, List.of("/usr/bin/nice", "-n", "19"));
         try {
-            startSilently(command);
+            silently(command).start();
         } catch (IOException e) {
             // Later starts work without the archive, too.
         }
     }
 
     /** Creates the archive, unless another process does. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException {
         ClassArchive archive = ofThisJar();
         try (FileChannel lock = FileChannel.open(Path.of(archive.jar + ".lock"), CREATE, WRITE, NOFOLLOW_LINKS)) {
             if (lock.tryLock() != null && !Files.exists(archive.file)) {
@@ -88,11 +90,13 @@ record ClassArchive(Path jar, Path file) {
     }
 
     /** Java may crash with an incomplete archive, so it gets its name only when it is on the disk. */
-    private void create() throws IOException, InterruptedException {
+    private void create() throws IOException {
         Path draft = Path.of(jar + ".draft-" + ProcessHandle.current().pid() + ".jsa");
         List<String> command =
                 Relaunch.java("-XX:ArchiveClassesAtExit=" + draft, "-cp", jar.toString(), Rehearsal.class.getName());
-        if (startSilently(command).waitFor() == 0) {
+        if (ChildProcess.run(silently(command), Duration.ofMinutes(30), "The next start tries again")
+                        .exitCode()
+                == 0) {
             try (FileChannel written = FileChannel.open(draft)) {
                 written.force(true);
             }
@@ -102,11 +106,9 @@ record ClassArchive(Path jar, Path file) {
     }
 
     /** Without the environment, a rehearsal cannot use this node's settings. */
-    static Process startSilently(List<String> command) throws IOException {
+    static ProcessBuilder silently(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().clear();
-        return builder.redirectErrorStream(true)
-                .redirectOutput(Redirect.DISCARD)
-                .start();
+        return builder.redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
     }
 }

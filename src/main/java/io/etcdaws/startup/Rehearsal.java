@@ -1,6 +1,9 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.cli.ProcessExit;
+import io.etcdaws.os.AtExit;
+import io.etcdaws.os.ChildProcess;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -11,11 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Runs one-shot and periodic mode briefly on a loopback address, so that Java can record the classes for the class
@@ -34,16 +35,16 @@ final class Rehearsal {
 
     public static void main(String[] arguments) throws InterruptedException {
         ProcessExit.after(LIMIT, () -> require(false, "over within " + LIMIT.toSeconds() + " s"));
-        try {
-            rehearse();
+        try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
+            rehearse(scratch.path());
         } catch (IOException | GeneralSecurityException e) {
             require(false, e.toString());
         }
         System.exit(0);
     }
 
-    private static void rehearse() throws IOException, GeneralSecurityException, InterruptedException {
-        Path directory = Files.createTempDirectory("etcd-aws-rehearsal");
+    private static void rehearse(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
         StandIn standIn = new StandIn();
@@ -84,18 +85,15 @@ final class Rehearsal {
         for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
             require(fetchStatus(URI.create(pages + page)) == HttpURLConnection.HTTP_OK, page + " is there");
         }
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder())
-                    .forEach(file -> file.toFile().delete());
-        }
     }
 
     /** Returns a PKCS #12 store with a key for localhost, so that the TLS classes are recorded, too. */
-    private static Path createKey(Path directory) throws IOException, InterruptedException {
+    private static Path createKey(Path directory) throws IOException {
         String options = "-genkeypair -keyalg EC -dname CN=localhost -ext san=dns:localhost -keystore keys -storepass ";
         ProcessBuilder keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool");
         keytool.command().addAll(List.of((options + PASSWORD).split(" ")));
-        require(keytool.directory(directory.toFile()).inheritIO().start().waitFor() == 0, "keytool creates a key");
+        keytool.directory(directory.toFile()).inheritIO();
+        require(ChildProcess.run(keytool, LIMIT, "Check this Java").exitCode() == 0, "keytool creates a key");
         return directory.resolve("keys");
     }
 
@@ -115,6 +113,7 @@ final class Rehearsal {
     private static void require(boolean held, String what) {
         if (!held) {
             System.err.println("the rehearsal failed: " + what);
+            AtExit.closeAll();
             Runtime.getRuntime().halt(1);
         }
     }

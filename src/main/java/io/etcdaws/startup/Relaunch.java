@@ -70,7 +70,7 @@ final class Relaunch {
         }
         List<String> trial = new ArrayList<>(END_WITH_PARENT);
         trial.add("/bin/true");
-        return ClassArchive.startSilently(trial).waitFor() == 0;
+        return ClassArchive.silently(trial).start().waitFor() == 0;
     }
 
     private static int runChild(List<String> properties, List<String> arguments)

@@ -10,6 +10,8 @@ import com.google.gson.JsonObject;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.MemberId;
+import io.etcdaws.os.HangingProgram;
+import io.etcdaws.sandbox.ProcessTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -115,6 +117,36 @@ class CompareIT extends WholeProgramTest {
                 "has the same keys as the cluster (compared with "
                         + group.node(2).id() + ")",
                 sick.run("snapshot", "verify"));
+    }
+
+    @Test
+    void anInterruptedDrillLeavesNoCopyOfTheDatabase() throws IOException {
+        LabNode node = withStore(groupOf(1).serving().node(0));
+        node.run("snapshot", "save").succeeded();
+        // This etcd never serves, so the drill waits with the restored data.
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        Path real = Path.of(Etcd.CURRENT.binary("etcd")).getParent();
+        for (String signal : List.of("TERM", "KILL")) {
+            HangingProgram etcd = HangingProgram.alone(bin.resolve("etcd"));
+            Processes.Running verify =
+                    node.with("PATH", bin + ":" + real + ":/usr/bin:/bin").start("snapshot", "verify");
+            Path data = Path.of(etcd.awaitArguments().replaceFirst("(?s).*--data-dir=(\\S+).*", "$1"));
+            assertTrue(Files.exists(data.resolve("member/snap/db")));
+
+            ProcessTree.signal(signal, List.of(verify.process().pid()));
+
+            Processes.Result result = verify.await(Duration.ofMinutes(1));
+            etcd.awaitEnd();
+            node.with("PATH", real + ":/usr/bin:/bin");
+            if (signal.equals("KILL")) {
+                node.run("snapshot", "verify").succeeded();
+            } else {
+                assertEquals(143, result.exitCode(), result::toString);
+                assertFalse(result.stderr().contains("bug"), result::toString);
+                assertSays("no snapshot was ever restored in a drill", node.run("doctor"));
+            }
+            assertFalse(Files.exists(data.resolve("../..").normalize()), signal);
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.os.ChildProcess;
 import io.etcdaws.sandbox.NodeServices;
 import io.etcdaws.sandbox.ProcessTree;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +62,7 @@ final class Processes {
                 // Makes a JVM print a thread dump to its standard output.
                 ProcessTree.signal("QUIT", List.of(process.pid()));
                 exitsWithin(Duration.ofSeconds(1));
-                ProcessTree.kill(process);
+                ChildProcess.kill(process);
             }
             Duration took = Duration.ofNanos(System.nanoTime() - startedNanos);
             Result result = assertDoesNotThrow(

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.ProcessTree;
+import io.etcdaws.os.ChildProcess;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +88,7 @@ class RestoreIT extends WholeProgramTest {
                 .pollInterval(Duration.ofMillis(20))
                 .until(() -> !run.process().isAlive()
                         || Files.readString(run.stdout()).contains(said));
-        ProcessTree.kill(run.process());
+        ChildProcess.kill(run.process());
     }
 
     /** Compares all nodes with etcd-aws, and with etcd's own tool at the revision of a write. */

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.it.Tools.Etcd;
-import io.etcdaws.sandbox.ProcessTree;
+import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class WhoseDataIT extends WholeProgramTest {
                             .anyMatch(line -> line.contains("waiting ") && line.contains("to report its version")));
             assertTrue(run.process().isAlive());
         } finally {
-            ProcessTree.kill(run.process());
+            ChildProcess.kill(run.process());
         }
         assertFalse(Files.exists(three.node(1).peersFile()));
     }

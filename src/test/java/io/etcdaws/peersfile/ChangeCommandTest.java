@@ -139,8 +139,10 @@ class ChangeCommandTest {
     @Test
     void aCancelledCommandNeverStarts() {
         ChangeExecution execution = execution(LONG, "touch", pidFile().toString());
-        execution.kill();
-        assertFailed("could not be started: .*", execution.run());
+        Thread.currentThread().interrupt();
+        Result result = execution.run();
+        assertTrue(Thread.interrupted());
+        assertFailed("was cancelled.*", result);
         assertFalse(Files.exists(pidFile()));
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.files.LimitedFile;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.os.Retry;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.rules.certificates.Storage;
 import io.etcdaws.rules.certificates.StoredValue;
 import io.etcdaws.rules.certificates.TlsSource;
@@ -54,12 +55,10 @@ final class Store {
     }
 
     private String download(TlsSource source) throws IOException {
-        Path file = Files.createTempFile("etcd-aws", ".pem"); // Only its owner can read it.
-        try {
+        try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
+            Path file = Files.createFile(scratch.path().resolve("download.pem"));
             downloads.fetch(source.text(), file);
             return readFile(file);
-        } finally {
-            Files.deleteIfExists(file);
         }
     }
 

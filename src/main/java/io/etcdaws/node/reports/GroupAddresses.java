@@ -1,9 +1,8 @@
 package io.etcdaws.node.reports;
 
-import io.etcdaws.files.LimitedFile;
+import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.stream.Stream;
 /** Asks the AWS CLI for the addresses of a group. Operators do this on their own machines, where only the CLI knows every kind of login. */
 public record GroupAddresses(Map<String, String> environment) {
     /** The private addresses of the instances that are in service. */
-    public List<String> of(String group) throws IOException, InterruptedException {
+    public List<String> of(String group) throws IOException {
         List<String> ids = ask(
                 List.of("autoscaling", "describe-auto-scaling-groups", "--auto-scaling-group-names", group),
                 "AutoScalingGroups[].Instances[?LifecycleState=='InService'].InstanceId");
@@ -24,24 +23,17 @@ public record GroupAddresses(Map<String, String> environment) {
         return ask(call, "Reservations[].Instances[].PrivateIpAddress");
     }
 
-    private List<String> ask(List<String> call, String query) throws IOException, InterruptedException {
+    private List<String> ask(List<String> call, String query) throws IOException {
         ProcessBuilder command = Tools.command(environment, "aws", call);
         command.command().addAll(List.of("--query", query, "--output", "text"));
         // The CLI may ask for an MFA code.
-        Process aws =
-                command.inheritIO().redirectOutput(ProcessBuilder.Redirect.PIPE).start();
-        try (InputStream output = aws.getInputStream()) {
-            String answer = new String(
-                    LimitedFile.readBytes(output, "the answer of the AWS CLI", LimitedFile.MIB),
-                    StandardCharsets.UTF_8);
-            if (aws.waitFor() != 0) {
-                throw new IOException("aws " + call.get(0) + " " + call.get(1) + " failed; the reason is above");
-            }
-            return Stream.of(answer.split("\\s+"))
-                    .filter(word -> !word.isEmpty() && !word.equals("None"))
-                    .toList();
-        } finally {
-            aws.destroy();
+        command.inheritIO().redirectOutput(ProcessBuilder.Redirect.PIPE);
+        ChildProcess.Ended aws = ChildProcess.run(command, Duration.ofMinutes(10), "Check the network and your login");
+        if (aws.exitCode() != 0) {
+            throw new IOException("aws " + call.get(0) + " " + call.get(1) + " failed; the reason is above");
         }
+        return Stream.of(aws.output().split("\\s+"))
+                .filter(word -> !word.isEmpty() && !word.equals("None"))
+                .toList();
     }
 }

@@ -4,11 +4,13 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.etcdaws.os.ChildProcess;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ public final class SystemdJournal implements Closeable {
     /** journalctl's exit code for a failure, and also if no line matches. */
     private static final int NOTHING_FOUND = 1;
 
-    private final Process journalctl;
+    private final ChildProcess journalctl;
     private final BufferedReader output;
     private final boolean follows;
     private String lastComplaint = "";
@@ -29,9 +31,9 @@ public final class SystemdJournal implements Closeable {
     /** The cursor is the line's position in the journal. */
     public record Line(String cursor, Instant time, String message) {}
 
-    private SystemdJournal(Process journalctl, boolean follows) {
+    private SystemdJournal(ChildProcess journalctl, boolean follows) {
         this.journalctl = journalctl;
-        this.output = journalctl.inputReader(StandardCharsets.UTF_8);
+        this.output = journalctl.process().inputReader(StandardCharsets.UTF_8);
         this.follows = follows;
     }
 
@@ -52,21 +54,22 @@ public final class SystemdJournal implements Closeable {
         }
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
         return new SystemdJournal(
-                Tools.command(environment, "journalctl", arguments)
-                        .redirectErrorStream(true)
-                        .start(),
+                ChildProcess.start(
+                        Tools.command(environment, "journalctl", arguments).redirectErrorStream(true)),
                 follows);
     }
 
     /** Empty at the end. */
-    public Optional<Line> next() throws IOException, InterruptedException {
+    public Optional<Line> next() throws IOException {
         for (String text = output.readLine(); text != null; text = output.readLine()) {
             if (text.startsWith("{")) {
                 return Optional.of(parse(text));
             }
             lastComplaint = text;
         }
-        int code = journalctl.waitFor();
+        int code = journalctl
+                .await(Duration.ofSeconds(10), "Check systemd-journald")
+                .exitCode();
         if (code == 0 || (code == NOTHING_FOUND && !follows && lastComplaint.isEmpty())) {
             return Optional.empty();
         }
@@ -101,6 +104,6 @@ public final class SystemdJournal implements Closeable {
 
     @Override
     public void close() {
-        journalctl.destroy();
+        journalctl.close();
     }
 }

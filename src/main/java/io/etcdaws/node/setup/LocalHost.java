@@ -11,20 +11,18 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.certificates.NodeCertificates;
 import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.reports.UnitEnvironment;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.rules.certificates.Authority;
 import io.etcdaws.rules.setup.SetupOptions;
 import io.etcdaws.rules.setup.Tls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The machine that this process runs on, with its way to AWS. */
@@ -44,14 +42,14 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
         Map<String, String> environment = environment(session.environment(), options);
         Machine machine = Machine.local(environment);
         LocalHost local = new LocalHost(session, machine, environment);
-        Path work = Files.createTempDirectory("etcd-aws-setup");
-        session.atEnd(() -> delete(work));
+        ScratchDirectory work = ScratchDirectory.in(ScratchDirectory.TEMPORARY);
+        session.atEnd(work);
         return new Host(
                 machine,
                 local,
                 local,
                 InstantSource.system(),
-                work,
+                work.path(),
                 session.terminal().errors());
     }
 
@@ -66,14 +64,6 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
             options.setting(name).ifPresent(value -> environment.put(name, value));
         }
         return environment;
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 
     private AwsClients aws() {
