@@ -1,9 +1,11 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.os.Threads;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** A call to etcd failed. {@link #kind} determines how the caller handles it. */
 public final class EtcdException extends RuntimeException {
@@ -72,11 +74,25 @@ public final class EtcdException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
+    /** If the wait is cancelled, a stream that the call still opens is closed. */
     public static <T> T await(CompletionStage<T> call) {
         try {
             return Threads.await(call);
         } catch (CompletionException e) {
             throw of(e);
+        } catch (CancellationException e) {
+            call.thenAccept(EtcdException::discard);
+            throw e;
+        }
+    }
+
+    private static void discard(@Nullable Object answer) {
+        try {
+            if (answer instanceof AutoCloseable stream) {
+                stream.close();
+            }
+        } catch (Exception e) {
+            // Nobody waits for it any more.
         }
     }
 

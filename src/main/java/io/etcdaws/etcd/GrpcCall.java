@@ -1,8 +1,9 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.etcd.EtcdException.Kind;
+import io.etcdaws.files.BulkInputStream;
+import io.etcdaws.os.Threads;
 import io.etcdaws.protobuf.ProtobufWriter;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
@@ -83,10 +84,23 @@ record GrpcCall(
     }
 
     private static InputStream closing(InputStream stream, Runnable disconnect) {
-        return new FilterInputStream(stream) {
+        return new BulkInputStream() {
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                try {
+                    return stream.read(into, from, length);
+                } catch (Exception e) {
+                    // Pekko clears the interrupt, and throws it bare or as a failure of the stream.
+                    if (e instanceof InterruptedException || e.getCause() instanceof InterruptedException) {
+                        throw Threads.cancelled();
+                    }
+                    throw e;
+                }
+            }
+
             @Override
             public void close() throws IOException {
-                super.close();
+                stream.close();
                 disconnect.run();
             }
         };

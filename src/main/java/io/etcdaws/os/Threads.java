@@ -75,9 +75,14 @@ public final class Threads {
             SCHEDULER.get().await(future, limit);
             return future.isDone();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("the work was cancelled");
+            throw cancelled();
         }
+    }
+
+    /** Restores the interrupt that has ended a wait, and returns what to throw. */
+    public static CancellationException cancelled() {
+        Thread.currentThread().interrupt();
+        return new CancellationException("the work was cancelled");
     }
 
     public static void sleep(Duration time) {

@@ -2,12 +2,14 @@ package io.etcdaws.snapshot;
 
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.SdkTransport;
+import io.etcdaws.os.Threads;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -96,12 +98,11 @@ final class S3Bucket implements AutoCloseable {
 
     /** The answer to this request names the region, even if it is a refusal. */
     private Optional<String> askForRegion() {
-        return client(region)
+        return Threads.await(client(region)
                 .headBucket(it -> it.bucket(name()))
                 .handle((answer, failure) -> failure == null
                         ? S3Refusal.regionIn(answer.sdkHttpResponse())
-                        : S3Refusal.in(failure).flatMap(S3Refusal::region))
-                .join();
+                        : S3Refusal.in(failure).flatMap(S3Refusal::region)));
     }
 
     /** A request that is under way. For one thread. */
@@ -121,7 +122,10 @@ final class S3Bucket implements AutoCloseable {
         T await() throws IOException {
             for (int signings = 1; ; signings++) {
                 try {
-                    return answer.join();
+                    return Threads.await(answer);
+                } catch (CancellationException e) {
+                    cancel();
+                    throw e;
                 } catch (CompletionException e) {
                     Optional<S3Refusal> refusal = S3Refusal.in(e);
                     if (refusal.isEmpty() || signings == MOST_SIGNINGS || !prepareToSignAgain(refusal.get())) {

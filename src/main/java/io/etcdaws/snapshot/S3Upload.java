@@ -1,9 +1,11 @@
 package io.etcdaws.snapshot;
 
+import io.etcdaws.os.Threads;
 import io.etcdaws.snapshot.SnapshotStore.UploadLost;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -11,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -31,6 +37,9 @@ final class S3Upload extends SnapshotStore.Upload {
     private static final String ANY = "*";
     private static final String WRITER = "etcd-aws-writer";
     private static final int MOST_CONFLICTS = 5;
+
+    /** How long cancelled work waits for the abort, because its store may be closed next. */
+    private static final Duration TIME_TO_ABORT = Duration.ofSeconds(2);
 
     private final S3Bucket bucket;
     private final String key;
@@ -197,16 +206,28 @@ final class S3Upload extends SnapshotStore.Upload {
         }
     }
 
-    /** Discards the parts of an upload, if S3 still has it. */
+    /** Discards the parts of an upload, if S3 still has it. The request has its own thread, so that a cancellation does not end it. */
     static void abort(S3Bucket bucket, String key, String upload) throws IOException {
+        CompletableFuture<?> aborted = Threads.start(
+                        "abort-upload",
+                        () -> bucket.call(
+                                "s3:AbortMultipartUpload",
+                                s3 -> s3.abortMultipartUpload(
+                                        it -> it.bucket(bucket.name()).key(key).uploadId(upload))))
+                .result();
         try {
-            bucket.call(
-                    "s3:AbortMultipartUpload",
-                    s3 -> s3.abortMultipartUpload(
-                            it -> it.bucket(bucket.name()).key(key).uploadId(upload)));
-        } catch (IOException e) {
-            if (!S3Refusal.is("NoSuchUpload", e)) {
+            Threads.await(aborted);
+        } catch (CancellationException e) {
+            aborted.orTimeout(TIME_TO_ABORT.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(failure -> null)
+                    .join();
+            throw e;
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof IOException refusal)) {
                 throw e;
+            }
+            if (!S3Refusal.is("NoSuchUpload", refusal)) {
+                throw refusal;
             }
         }
     }

@@ -16,17 +16,21 @@ import io.etcdaws.ScriptedServer.Request;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.config.Defaults;
 import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.os.Cancelling;
+import io.etcdaws.os.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
@@ -147,6 +151,20 @@ class S3StoreTest {
             case "Delete" -> store.delete("a");
             default -> store.tryToWrite();
         }
+    }
+
+    private void cancelDuring(String hanging, String operation) {
+        CompletableFuture<Request> arrived = new CompletableFuture<>();
+        faultsOf(hanging).add(request -> {
+            arrived.complete(request);
+            return ScriptedServer.HANG;
+        });
+        Threads.Task<String> task = Threads.start(operation, () -> {
+            run(operation);
+            return "done";
+        });
+        assertTrue(Threads.endsWithin(arrived, Duration.ofSeconds(30)));
+        Cancelling.assertEnds(task);
     }
 
     /** Random, so that it still needs two parts when it is compressed. */
@@ -350,5 +368,26 @@ class S3StoreTest {
         try (SnapshotStore other = open()) {
             assertEquals(List.of("a"), other.list(""));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"List, 0", "Get, 0", "Put, 0", "Delete, 0", "Create, 0", "Part, 1", "Complete, 1", "Abort, 1"})
+    void aCancellationEndsTheWaitAndAbortsTheUpload(String operation, int aborts) {
+        cancelDuring(operation, operation);
+        assertEquals(aborts, requests("Abort").size());
+    }
+
+    @Test
+    void aCancelledUploadEndsAlthoughItsAbortHangs() {
+        fail("Abort", 1, ScriptedServer.HANG);
+        cancelDuring("Part", "Part");
+        assertEquals(1, requests("Abort").size());
+    }
+
+    @Test
+    void aCancellationEndsTheSearchForTheRegion() {
+        fail("List", 1, error(301, "PermanentRedirect", "Use the specified endpoint."));
+        cancelDuring("HeadBucket", "List");
+        assertEquals(1, requests("List").size());
     }
 }
