@@ -6,6 +6,7 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.PeerUrl;
 import io.etcdaws.rules.membership.BootstrapIds;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,10 +112,10 @@ final class Launcher {
     /** The first of the peers whose peer port answers; it does as soon as its etcd runs. */
     private Optional<SimulatedEtcd> responder(SimulatedInstance machine, PeersFileText file) {
         return file.all().stream()
+                .sorted(Comparator.comparing(PeerUrl::toString))
                 .map(PeerUrl::host)
                 .map(dns)
                 .filter(host -> !host.equals(machine.address))
-                .sorted()
                 .filter(host -> etcd.network.connected(machine.address, host))
                 .flatMap(host -> etcd.at(host).stream())
                 .filter(process -> !process.frozen)

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.membership;
 
+import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
@@ -7,9 +8,12 @@ import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.Self;
 import io.etcdaws.rules.membership.Decision.Wait;
 import io.etcdaws.rules.membership.Decision.WritePeersFile;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,7 +56,8 @@ record AddedMember(Member own, ClusterView view, Observation observation) {
                             + " the others then join",
                     Rule.START_AS_ADDED_MEMBER.because(why, "listed as " + own.details()));
         }
-        return waitForOutdatedMember()
+        return waitForOtherCluster()
+                .or(this::waitForOutdatedMember)
                 .orElseGet(() -> new WritePeersFile(
                         InitialClusters.toJoin(view, observation),
                         Rule.START_AS_ADDED_MEMBER.because(
@@ -66,6 +71,46 @@ record AddedMember(Member own, ClusterView view, Observation observation) {
                 .filter(member -> !view.moved().contains(member.id()))
                 .map(view::stateOf)
                 .anyMatch(PeerState::reportsClusterVersion);
+    }
+
+    /**
+     * etcd without data takes its ids from the first peer that answers, in the order of the URLs. Later peers do not matter, and
+     * waiting for them could withhold a vote that the quorum needs.
+     */
+    private Optional<Decision> waitForOtherCluster() {
+        if (!observation.dataDirectory().isEmpty()) {
+            return Optional.empty();
+        }
+        return view.members().stream()
+                .filter(member -> !member.equals(own))
+                .flatMap(member -> member.peerUrls().stream())
+                .sorted(Comparator.comparing(PeerUrl::toString))
+                .map(PeerUrl::host)
+                .filter(this::mayAnswer)
+                .findFirst()
+                .filter(host -> ClusterFinder.waitsFor(stateAt(host))
+                        .or(stateAt(host)::reportedCluster)
+                        .filter(id -> !id.equals(view.id()))
+                        .isPresent())
+                .map(host -> Wait.untilSafe(
+                        "etcd at " + host + " to stop",
+                        "stop etcd at " + host + " if you do not need its cluster",
+                        Rule.START_AS_ADDED_MEMBER.because(
+                                "etcd would ask " + host
+                                        + " for the members, but the etcd there belongs to another cluster",
+                                "listed as " + own.details(),
+                                host + " " + stateAt(host).describe())));
+    }
+
+    private boolean mayAnswer(Address host) {
+        PeerState state = stateAt(host);
+        return state instanceof Silent
+                ? state.runsUnreadably() || state.equals(Silent.NOT_ASKED)
+                : !(state instanceof NotServing);
+    }
+
+    private PeerState stateAt(Address host) {
+        return observation.peers().getOrDefault(host, Silent.NOT_ASKED);
     }
 
     private Optional<Decision> waitForOutdatedMember() {

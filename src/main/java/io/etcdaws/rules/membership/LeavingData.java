@@ -55,11 +55,13 @@ record LeavingData(Observation observation) {
         if (LastSnapshot.canBeSaved(observation)) {
             return true;
         }
-        boolean hasServed = observation.tag().filter(tag -> !tag.forming()).isPresent()
-                || observation.continuity().clusterSeen().isPresent();
+        // After a reboot in a group without a tag, only etcd can tell that its data has never served.
+        boolean mayHaveServed = observation.tag().filter(tag -> !tag.forming()).isPresent()
+                || observation.continuity().clusterSeen().isPresent()
+                || (observation.dataDirectory().holdsData() && !(observation.ownEtcd() instanceof PeerState.Forming));
         boolean replaced =
                 observation.dataDirectory().cluster().filter(this::wasReplaced).isPresent();
-        return hasServed && mayHoldData() && !replaced && found.withQuorum().isEmpty();
+        return mayHaveServed && mayHoldData() && !replaced && found.withQuorum().isEmpty();
     }
 
     boolean mustStartData() {

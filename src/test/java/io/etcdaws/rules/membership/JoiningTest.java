@@ -157,6 +157,17 @@ class JoiningTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            a voter never-started holds-data cluster c2; b leader; c voter        | wait until safe | would ask 10.0.0.1
+            a voter silent; b voter never-started holds-data cluster c2; c leader | wait until safe | would ask 10.0.0.2
+            a leader; b voter never-started holds-data cluster c2; c voter        | write existing  | has added this node
+            """)
+    void anAddedMemberWaitsIfEtcdWouldAskAnotherCluster(String nodes, String decided, String reason) {
+        Scene scene = Scene.of("f").nodes((nodes + "; d voter; e voter; f learner unnamed").split("; "));
+        assertDecides("start-as-added-member", decided, reason, scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             # No firewall blocks a node's own address, so silence means a hung etcd that has data.
             c | a leader; b voter; c voter silent                                  | stop etcd on this node
             # The configured data directory may be wrong, because the running etcd has its data somewhere.

@@ -80,6 +80,18 @@ class LastSnapshotTest {
         assertDecides("leave-cluster", decided, reason, shutDown(nodes, saved));
     }
 
+    @ParameterizedTest
+    @CsvSource({"not-serving, hold terminating", "holds-data, hold terminating", "forming, complete terminating"})
+    void withoutATagOnlyAFormingEtcdShowsThatItsDataNeedsNone(String etcd, String decided) {
+        Scene scene = Scene.of("a")
+                .settled()
+                .nodes("a voter " + etcd + ", Terminating:Wait")
+                .notice(Kind.TERMINATING)
+                .desired(0)
+                .set("last-snapshot", "none");
+        assertDecides("leave-cluster", decided, "is being shut down", scene);
+    }
+
     @Test
     void aClusterThatNeverFormedDoesNotDelayItsShutdown() {
         Scene scene = Scene.of("a").settled().nodes("a forming, Terminating:Wait", "b not-serving");
