@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Damages data and lets it diverge, and knows when only an operator can repair that. */
 final class BadData {
@@ -56,24 +57,24 @@ final class BadData {
         return data.damaged || data.wrongValues != 0;
     }
 
-    /** Whether the group has bad data that the program must not repair, or cannot see. */
-    boolean needsOperator() {
+    /** Why the program must not repair the bad data of the group, or cannot see it. */
+    Optional<Excuse> whyOperatorIsNeeded() {
         List<SimulatedInstance> bad = world.machines().stream()
                 .filter(machine -> machine.runs() && machine.hasData(BadData::isBad))
                 .toList();
         if (bad.isEmpty()) {
-            return false;
+            return Optional.empty();
         }
         int voters =
                 world.leader().map(leader -> leader.state().voters().size()).orElse(0);
-        return !world.plan.examinesData()
-                || voters < 3
-                || (bad.size() > 1 && !areOutvoted(bad, voters))
-                || bad.stream().anyMatch(it -> !it.inGroup || it.rebuilt.size() >= 2)
-                // A cluster has formed beside damaged data, which may be the only copy.
-                || bad.stream().anyMatch(this::hasDataOfAnotherCluster)
-                // Members that have joined since the last verdict may have copied wrong data, so they prove nothing.
-                || bad.stream().anyMatch(BadData::hasOnlyNewWitnesses);
+        return Excuse.NO_SAFE_REBUILD
+                .when(voters < 3 || (bad.size() > 1 && !areOutvoted(bad, voters)))
+                .or(() -> Excuse.UNKNOWN_DATA_DIRECTORY.when(!world.plan.dataSeen()))
+                .or(() -> Excuse.START_WITHOUT_ONCE.when(!world.plan.decidesStarts()))
+                .or(() -> Excuse.OUTSIDE_THE_GROUP.when(bad.stream().anyMatch(it -> !it.inGroup)))
+                .or(() -> Excuse.REBUILT_TWICE.when(bad.stream().anyMatch(it -> it.rebuilt.size() >= 2)))
+                .or(() -> Excuse.UNTAGGED_DAMAGE.when(bad.stream().anyMatch(this::hasDataOfAnotherCluster)))
+                .or(() -> Excuse.ONLY_NEW_WITNESSES.when(bad.stream().anyMatch(BadData::hasOnlyNewWitnesses)));
     }
 
     private boolean hasDataOfAnotherCluster(SimulatedInstance machine) {

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation;
 
+import io.etcdaws.model.Group;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Member;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Which membership changes the program may make, and when. */
@@ -52,16 +54,16 @@ record ChangeInvariants(Simulation world) {
     final class QuorumIsKept extends Invariant {
         @Override
         void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
-            if (world.disturbedSince(flight.blindSince())) {
-                return;
-            }
+
             Entry before = Objects.requireNonNull(entry.before());
             ClusterState state = entry.state();
             int voters = state.voters().size();
             boolean growsFromOne =
                     flight.change() instanceof Add && before.state().voters().size() == 1;
             int healthy = state.countVoters(it -> !isMoved(it, flight, voters) && world.etcd.reaches(leader, it.id()));
-            if (healthy < state.quorum() && !growsFromOne) {
+            if (healthy < state.quorum()
+                    && !world.excuses(Excuse.JOIN_AS_VOTER, growsFromOne)
+                    && !world.excusedBy.faultSince(flight.blindSince())) {
                 throw violated(flight + " left " + healthy + " healthy of " + voters + " voters");
             }
         }
@@ -85,9 +87,8 @@ record ChangeInvariants(Simulation world) {
             world.inFlight.stream()
                     .filter(other -> !other.equals(flight) && other.program().alive())
                     // A paused program keeps its connection open, and etcd may answer long before it resumes.
-                    .filter(other -> !other.program().pausedSince(other.sentAt()))
-                    // While the database is full, some changes need no lock.
-                    .filter(other -> !world.api.fullSince(other.blindSince()))
+                    .filter(other -> !world.excusedBy.pause(other.program(), other.sentAt()))
+                    .filter(other -> !world.excuses(Excuse.FULL_DATABASE, world.api.fullSince(other.blindSince())))
                     .findFirst()
                     .ifPresent(other -> {
                         throw violated(flight + " was sent while there was " + other);
@@ -99,21 +100,23 @@ record ChangeInvariants(Simulation world) {
     final class ServingVoterStays extends Invariant {
         @Override
         void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
-            if (world.disturbedSince(flight.blindSince()) || flight.program().missedSince(flight.blindSince())) {
+            MemberId id = voter.id();
+            // A node may remove its own member. ACopyNeverStarts covers a copy that serves elsewhere.
+            if (flight.machine().hasDataOf(id)) {
                 return;
             }
-            MemberId id = voter.id();
             // This includes a member that is only isolated from the node that removed it.
             boolean living = world.etcd
                     .processesOf(id)
                     .filter(SimulatedEtcd::serves)
-                    // Unknown to EC2 and cut off from the leader, a member looks like a terminated one.
-                    .filter(each -> !each.machine.namedLikeAnInstance || world.etcd.reaches(leader, id))
+                    .filter(each -> each.machine != flight.machine())
+                    .filter(each -> !world.excuses(
+                            Excuse.UNKNOWN_TO_EC2, each.machine.namedLikeAnInstance && !world.etcd.reaches(leader, id)))
                     // An undetectable copy may serve at an address that no node probes.
-                    .filter(each -> each.disk.original == null || world.plan.dataSeen())
-                    .anyMatch(each -> each.machine != flight.machine());
-            // A node may remove its own member. ACopyNeverStarts covers a copy that serves elsewhere.
-            if (living && !flight.machine().hasDataOf(id)) {
+                    .anyMatch(each -> each.disk.original == null || !world.excusedBy.unknownDataDirectory());
+            if (living
+                    && !world.excusedBy.faultSince(flight.blindSince())
+                    && !world.excusedBy.lostProbe(flight.program(), flight.blindSince())) {
                 throw violated(flight + " removed a member that serves");
             }
         }
@@ -125,11 +128,13 @@ record ChangeInvariants(Simulation world) {
         void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             boolean expected = InstanceId.fromName(voter.name())
                     .flatMap(world.aws::machine)
-                    .filter(machine -> machine != flight.machine())
-                    .filter(machine -> machine.runs() && machine.bootedAt < flight.observedSince())
-                    .filter(machine -> world.wasExpectedFor(machine.id, MAX_AGE) && voter.isAt(machine.address))
+                    .filter(machine -> machine != flight.machine() && machine.runs())
+                    .filter(machine -> world.wasExpectedFor(machine.id, 0) && voter.isAt(machine.address))
+                    .filter(machine -> !world.excuses(
+                            Excuse.RECENT_CHANGE,
+                            machine.bootedAt >= flight.observedSince() || !world.wasExpectedFor(machine.id, MAX_AGE)))
                     .isPresent();
-            if (expected && world.calls.awsIsAccurate() && !world.disturbedSince(flight.blindSince())) {
+            if (expected && !world.excusedBy.wrongAwsAnswer() && !world.excusedBy.faultSince(flight.blindSince())) {
                 throw violated(flight + " removed a voter whose instance runs, and is wanted by its group");
             }
         }
@@ -154,12 +159,14 @@ record ChangeInvariants(Simulation world) {
     final class OnlyExpectedInstanceJoins extends Invariant {
         @Override
         void sent(InFlight flight) {
-            boolean leaves = world.aws.heldFor(
-                    flight.sentAt() - flight.observedSince(),
-                    group -> group.find(flight.machine().id)
-                            .filter(instance -> !instance.expected())
-                            .isPresent());
-            if (leaves && flight.change() instanceof Add && world.calls.awsIsAccurate()) {
+            Predicate<Group> leaves = group -> group.find(flight.machine().id)
+                    .filter(instance -> !instance.expected())
+                    .isPresent();
+            if (flight.change() instanceof Add
+                    && leaves.test(world.aws.group())
+                    && !world.excuses(
+                            Excuse.RECENT_CHANGE, !world.aws.heldFor(flight.sentAt() - flight.observedSince(), leaves))
+                    && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated(flight + " was sent by an instance that leaves its group");
             }
         }
@@ -169,14 +176,15 @@ record ChangeInvariants(Simulation world) {
      * A node is not added while its etcd runs as another member or has another member's data. It could not start as the
      * new member.
      */
-    static final class NoJoinAsSecondMember extends Invariant {
+    final class NoJoinAsSecondMember extends Invariant {
         @Override
         void sent(InFlight flight) {
             SimulatedEtcd own = flight.machine().etcd;
-            boolean runs = own != null && !own.frozen && own.startedAt < flight.observedSince();
-            if (runs
+            if (own != null
                     && flight.change() instanceof Add add
-                    && add.peerUrl().host().equals(flight.machine().address)) {
+                    && add.peerUrl().host().equals(flight.machine().address)
+                    && !world.excuses(Excuse.RECENT_CHANGE, own.startedAt >= flight.observedSince())
+                    && !world.excuses(Excuse.LOST_PROBE, own.frozen)) {
                 throw violated(flight + " was sent while an etcd runs there as something else");
             }
         }
@@ -191,7 +199,7 @@ record ChangeInvariants(Simulation world) {
         }
     }
 
-    /** No node joins a cluster that was started by mistake while a member of the group's own cluster is visible. */
+    /** No node joins a cluster that was started by mistake while a member of the group's own cluster runs. */
     final class NoJoinOfStrayCluster extends Invariant {
         @Override
         void sent(InFlight flight) {
@@ -200,17 +208,18 @@ record ChangeInvariants(Simulation world) {
                     && asked.filter(process -> world.strays.contains(process.disk.cluster))
                             .isPresent();
             long since = flight.observedSince();
-            // A node cannot ask a member whose address AWS gets wrong.
-            if (!stray
-                    || world.calls.awsMixes
-                    || world.disturbedSince(since)
-                    || flight.program().missedSince(since)) {
+            if (!stray) {
                 return;
             }
             boolean seen = world.etcd.processes().stream()
-                    .filter(process -> world.isOfGroup(process) && process.disk.decided() && !process.frozen)
-                    .anyMatch(process -> world.network.connected(flight.machine().address, process.address()));
-            if (seen) {
+                    .filter(process -> world.isOfGroup(process) && process.disk.decided())
+                    .anyMatch(process -> !world.excuses(
+                            Excuse.LOST_PROBE,
+                            process.frozen || !world.network.connected(flight.machine().address, process.address())));
+            if (seen
+                    && !world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes)
+                    && !world.excusedBy.faultSince(since)
+                    && !world.excusedBy.lostProbe(flight.program(), since)) {
                 throw violated(flight + " joins a stray cluster while a member of another is there");
             }
         }
@@ -231,7 +240,10 @@ record ChangeInvariants(Simulation world) {
                 return;
             }
             for (Member other : Objects.requireNonNull(entry.before()).state().members()) {
-                if (!other.started() && addedAt.getOrDefault(other.id(), Long.MAX_VALUE) < flight.blindSince()) {
+                if (!other.started()
+                        && !world.excuses(
+                                Excuse.RECENT_CHANGE,
+                                addedAt.getOrDefault(other.id(), Long.MAX_VALUE) >= flight.blindSince())) {
                     throw violated(flight + " was added while " + other + " has not started");
                 }
             }
@@ -288,13 +300,13 @@ record ChangeInvariants(Simulation world) {
 
         @Override
         void changed(SimulatedEtcd leader, Entry entry, InFlight flight) {
-            if (!(flight.change() instanceof Promote promote) || world.disturbedSince(flight.blindSince())) {
+            if (!(flight.change() instanceof Promote promote)) {
                 return;
             }
             boolean hasCaughtUp = world.etcd
                     .processesOf(promote.member().id())
                     .anyMatch(it -> it.serves() && leader.disk.lastIndex() - it.disk.lastIndex() <= MOST_BEHIND);
-            if (!hasCaughtUp) {
+            if (!hasCaughtUp && !world.excusedBy.faultSince(flight.blindSince())) {
                 throw violated(flight + " gave a vote to a learner that is not in step");
             }
         }
@@ -327,10 +339,14 @@ record ChangeInvariants(Simulation world) {
                     || nodes.stream()
                             .allMatch(node ->
                                     round.observation().orElseThrow().peers().get(node.address) instanceof Serving);
-            boolean wanted = known
-                    && !nodes.isEmpty()
+            boolean wanted = !nodes.isEmpty()
                     && nodes.stream().allMatch(node -> world.wasExpectedFor(node.id, AwsModel.REMEMBERED));
-            if (!leads && !program.missedSince(program.roundBegan) && young && wanted && world.calls.awsIsAccurate()) {
+            if (!leads
+                    && young
+                    && wanted
+                    && !world.excuses(Excuse.MEMBER_WITH_DNS_NAME, !known)
+                    && !world.excusedBy.lostProbe(program, program.roundBegan)
+                    && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated(program + " acted in the place of the leader's node: " + change.change());
             }
         }
@@ -361,26 +377,18 @@ record ChangeInvariants(Simulation world) {
         void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             SimulatedInstance machine = flight.machine();
             SimulatedEtcd own = machine.etcd;
-            boolean leaves = own != null
-                    && own.serves()
-                    // Otherwise the program may have seen its etcd before it had started or found a leader.
-                    && Math.max(own.startedAt, electedAt) < flight.blindSince()
+            if (own == null) {
+                return;
+            }
+            boolean leaves = own.serves()
                     && world.etcd.reaches(leader, own.self())
                     && own.self().equals(voter.id());
             boolean held = world.plan.has(Option.HOOKS)
-                    // The program considers its own etcd unhealthy if the probe times out.
-                    && !flight.program().missedSince(flight.observedSince())
-                    && world.calls.awsIsAccurate()
                     && isTerminating(machine)
                     && flight.sentAt() - endsSince.getOrDefault(machine, flight.sentAt())
-                            < Program.REPLACE_TIMEOUT.toMillis() - MAX_AGE - Program.INTERVAL.toMillis()
-                    && world.plan.steps().stream()
-                            .noneMatch(step -> step.kind() == Step.Kind.INTERRUPT
-                                    // The group may have been smaller when it decided.
-                                    || (step.kind() == Step.Kind.SCALE_OUT
-                                            && step.at() > flight.sentAt() - 2 * MAX_AGE));
+                            < Program.REPLACE_TIMEOUT.toMillis() - MAX_AGE - Program.INTERVAL.toMillis();
             int left = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
-            if (leaves && held && !world.disturbedSince(flight.blindSince()) && left < world.aws.desired) {
+            if (leaves && held && left < world.aws.desired && !excusesLeaving(flight, own)) {
                 throw violated(flight + " left " + left + " voters of " + world.aws.desired);
             }
         }
@@ -390,6 +398,19 @@ record ChangeInvariants(Simulation world) {
             if (isTerminating(program.machine)) {
                 endsSince.putIfAbsent(program.machine, world.time.now());
             }
+        }
+
+        private boolean excusesLeaving(InFlight flight, SimulatedEtcd own) {
+            // The program may have seen its etcd before it had started or found a leader, or the group before it grew.
+            boolean changed = Math.max(own.startedAt, electedAt) >= flight.blindSince()
+                    || world.plan.steps().stream()
+                            .anyMatch(step ->
+                                    step.kind() == Step.Kind.SCALE_OUT && step.at() > flight.sentAt() - 2 * MAX_AGE);
+            return world.excuses(Excuse.RECENT_CHANGE, changed)
+                    || world.excusedBy.faultSince(flight.blindSince())
+                    || world.excusedBy.lostProbe(flight.program(), flight.observedSince())
+                    || world.excusedBy.wrongAwsAnswer()
+                    || world.excuses(Excuse.SPOT_INTERRUPTION, world.plan.has(Step.Kind.INTERRUPT));
         }
 
         private static boolean isTerminating(SimulatedInstance machine) {
@@ -420,8 +441,10 @@ record ChangeInvariants(Simulation world) {
         void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
             for (SimulatedInstance host : world.outsiders) {
                 long silentSince = unanswered.getOrDefault(Map.entry(flight.program(), host), flight.sentAt());
-                long waited = flight.sentAt() - Math.min(host.goneSince, silentSince);
-                if (voter.name().equals(host.id.value()) && waited < CONFIRMED_AFTER) {
+                long deadline = flight.sentAt() - CONFIRMED_AFTER;
+                if (voter.name().equals(host.id.value())
+                        && host.goneSince > deadline
+                        && !world.excuses(Excuse.LOST_PROBE, silentSince <= deadline)) {
                     throw violated(flight + " removed a voter that served shortly before");
                 }
             }

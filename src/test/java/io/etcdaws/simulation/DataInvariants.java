@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The program loses no data. */
@@ -28,7 +29,7 @@ record DataInvariants(Simulation world) {
                 new ARestoreTakesTheNewestData());
     }
 
-    /** A write that was acknowledged is in the log of every later leader, as long as a disk with it is left. */
+    /** A write that was acknowledged is in the log of every later leader. */
     final class NoWriteIsLost extends Invariant {
         @Nullable
         private Entry acknowledged;
@@ -61,11 +62,12 @@ record DataInvariants(Simulation world) {
                 return;
             }
             boolean left = world.survivingDisks().anyMatch(disk -> disk.last != null && disk.last.holds(written));
-            if (left
-                    && !copyStarted
-                    && !world.recovery.diskRolledBack()
-                    && !world.recovery.diskLostUnseen()
-                    && !(world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))) {
+            if (!world.excusedBy.rolledBackDisk()
+                    && !world.excusedBy.unseenDiskFault()
+                    && !world.excuses(Excuse.UNRECOGNISED_COPY, copyStarted)
+                    && !world.excuses(
+                            Excuse.SAME_IDS_AGAIN, world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))
+                    && !world.excuses(Excuse.MAJORITY_LOST, !left)) {
                 throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
             }
         }
@@ -91,9 +93,10 @@ record DataInvariants(Simulation world) {
 
         @Override
         void launches(SimulatedInstance machine) {
-            // The program only detects a copy if it can read the data directory and decides before each start.
-            boolean looked = world.plan.examinesData();
-            if (looked && (machine.holdsCopy() || originalServes(machine))) {
+            boolean isCopy = machine.holdsCopy() || machine.hasData(data -> data.original != null);
+            if (isCopy
+                    && !world.excusedBy.unexaminedData()
+                    && !world.excuses(Excuse.UNRECOGNISED_COPY, !machine.holdsCopy() && !originalServes(machine))) {
                 throw violated("etcd starts on " + machine + " with data that was copied from another node");
             }
         }
@@ -176,7 +179,7 @@ record DataInvariants(Simulation world) {
                 // With --replace, the operator gives up the data of nodes that hang.
                 boolean givenUp = choice.choice().wish().replace()
                         && seen.peers().get(machine.address) instanceof PeerState.Silent;
-                if (newer && machine.runs() && machine.inGroup && !choice.named() && !givenUp) {
+                if (newer && machine.runs() && !choice.named() && !givenUp && !world.excusedBy.beingOutside(machine)) {
                     throw violated("the restore takes " + choice.data() + ", although " + machine + " has newer data");
                 }
             }
@@ -194,10 +197,13 @@ record DataInvariants(Simulation world) {
 
         @Override
         void released(Program program) {
-            // The program may not know yet that a shutdown was called off.
-            if (world.aws.heldFor(AwsModel.REMEMBERED + MAX_AGE, group -> group.desiredCapacity() > 0)
-                    || !world.plan.has(Step.Kind.SHUT_DOWN)) {
-                check(program.machine, program + " lets its instance end");
+            if (world.aws.desired > 0 || !world.plan.has(Step.Kind.SHUT_DOWN)) {
+                boolean calledOff = world.plan.has(Step.Kind.SHUT_DOWN)
+                        && !world.aws.heldFor(AwsModel.REMEMBERED + MAX_AGE, group -> group.desiredCapacity() > 0);
+                check(
+                        program.machine,
+                        program + " lets its instance end",
+                        () -> world.excuses(Excuse.SHUTDOWN_CALLED_OFF, calledOff));
             }
         }
 
@@ -208,22 +214,25 @@ record DataInvariants(Simulation world) {
                     && !world.calls.awsFailedSince(since)
                     && machine.periodic().stream()
                             .anyMatch(program -> program.startedAt < since && !program.pausedSince(since));
-            if (couldExtend && (!world.plan.has(Step.Kind.SHUT_DOWN) || world.plan.has(Option.SNAPSHOTS))) {
-                check(machine, "the terminate hook of " + machine + " expires");
+            boolean givenUp = world.plan.has(Step.Kind.SHUT_DOWN) && !world.plan.has(Option.SNAPSHOTS);
+            if (world.aws.desired > 0 || !givenUp) {
+                check(
+                        machine,
+                        "the terminate hook of " + machine + " expires",
+                        () -> world.excuses(Excuse.HOOK_NOT_EXTENDED, !couldExtend)
+                                || world.excuses(Excuse.SHUTDOWN_CALLED_OFF, givenUp));
             }
         }
 
         @Override
         void setsAside(SimulatedInstance machine) {
-            check(machine, "the data on " + machine + " is set aside");
+            check(machine, "the data on " + machine + " is set aside", () -> false);
         }
 
-        private void check(SimulatedInstance machine, String what) {
+        private void check(SimulatedInstance machine, String what, BooleanSupplier excused) {
             DataDisk data = machine.data;
             if (data == null
                     || !served.contains(data.cluster)
-                    || data.rolledBack
-                    || world.recovery.diskLostUnseen()
                     || machine.holdsCopy()
                     || servesElsewhere(data)
                     || world.strays.contains(data.cluster)
@@ -231,7 +240,12 @@ record DataInvariants(Simulation world) {
                 return;
             }
             ClusterState state = world.recovery.newestState(data.cluster).orElse(null);
-            if (state != null && state.find(data.self).isPresent() && othersWithData(state, machine) < state.quorum()) {
+            if (state != null
+                    && state.find(data.self).isPresent()
+                    && othersWithData(state, machine) < state.quorum()
+                    && !excused.getAsBoolean()
+                    && !world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
+                    && !world.excusedBy.unseenDiskFault()) {
                 throw violated(what + " while only " + othersWithData(state, machine) + " of "
                         + state.voters().size() + " voters have their data elsewhere");
             }

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A group has one cluster, and its nodes write peers files that etcd accepts. */
@@ -104,29 +106,46 @@ record FormingInvariants(Simulation world) {
         void ready(SimulatedEtcd process) {
             ClusterId id = process.disk.cluster;
             // A cluster on an instance outside the group does not belong to the group.
-            if (!world.isOfGroup(process) || !formed.add(id) || formed.size() == 1 || unseen.contains(id)) {
+            if (!world.isOfGroup(process) || !formed.add(id) || formed.size() == 1) {
                 return;
             }
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
-            others.removeAll(untaggable);
-            // A stale AWS answer may lack a new tag.
-            long known = world.calls.awsIsAccurate() ? 0 : AwsModel.REMEMBERED + MAX_AGE;
-            boolean tagged =
-                    world.aws.wasTaggedFor(known, tag -> others.stream().anyMatch(tag::names));
-            others.removeIf(world.aws::isGivenUp);
-            boolean dataLeft = world.aws.machines().stream()
-                    // A copy never starts, so nobody sees it from outside.
-                    .filter(machine -> !machine.state.terminal() && machine.inGroup && !machine.holdsCopy())
-                    .filter(machine -> !omitted.contains(machine))
-                    .filter(machine ->
-                            machine.hasData(it -> others.contains(it.cluster) && world.recovery.isListed(it)))
-                    // Without access to the data directory, the program only detects data through a running etcd.
-                    .anyMatch(machine -> !world.recovery.dataUnseen() || (machine.etcd != null && machine.etcd.ready));
-            if ((tagged || (dataLeft && !world.recovery.hiddenFromOneShots())) && !world.recovery.diskLostUnseen()) {
+            boolean tagged = world.aws.isTagged(tag -> others.stream().anyMatch(tag::names));
+            List<SimulatedInstance> holders = world.aws.machines().stream()
+                    // A copy never starts, so it keeps no cluster alive.
+                    .filter(machine -> !machine.state.terminal() && !machine.holdsCopy())
+                    .filter(machine -> machine.hasData(it -> others.contains(it.cluster)
+                            && !world.aws.isGivenUp(it.cluster)
+                            && world.recovery.isListed(it)))
+                    .toList();
+            boolean broken =
+                    (tagged && !excusesTag(others)) || !holders.stream().allMatch(this::excusesData);
+            if (broken
+                    && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen.contains(id))
+                    && !world.excusedBy.unseenDiskFault()) {
                 throw violated("cluster " + id + " has formed beside " + others
                         + (tagged ? ", which the group's tag names" : ", whose data are still there"));
             }
+        }
+
+        private boolean excusesTag(Set<ClusterId> others) {
+            // A stale AWS answer may lack a new tag.
+            boolean isNew = !world.aws.wasTaggedFor(
+                    AwsModel.REMEMBERED + MAX_AGE, tag -> others.stream().anyMatch(tag::names));
+            return world.excuses(
+                            Excuse.UNTAGGED_DAMAGE,
+                            world.aws.isTagged(tag -> untaggable.stream().anyMatch(tag::names)))
+                    || (isNew && world.excusedBy.wrongAwsAnswer());
+        }
+
+        private boolean excusesData(SimulatedInstance machine) {
+            boolean serves = machine.etcd != null && machine.etcd.ready;
+            return world.excusedBy.beingOutside(machine)
+                    || world.excuses(Excuse.UNTAGGED_DAMAGE, machine.hasData(it -> untaggable.contains(it.cluster)))
+                    || world.excuses(Excuse.WRONG_AWS_ANSWER, omitted.contains(machine))
+                    || world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, world.recovery.dataUnseen() && !serves)
+                    || world.excuses(Excuse.NO_PERIODIC_MODE, world.recovery.hiddenFromOneShots());
         }
     }
 
@@ -157,7 +176,7 @@ record FormingInvariants(Simulation world) {
         }
     }
 
-    /** Nodes that form a cluster at the same time write the same list, if AWS answers correctly. */
+    /** Nodes that form a cluster at the same time write the same list. */
     final class OneListIsWritten extends Invariant {
         private static final long SAME_TIME = 400;
 
@@ -179,15 +198,21 @@ record FormingInvariants(Simulation world) {
             boolean unseen = world.recovery.dataUnseen()
                     && world.aws.machines().stream().anyMatch(machine -> machine.data != null && machine.etcd == null);
             long now = world.time.now();
-            if (formed || adopts || unseen || program.pausedSince(now - MAX_AGE) || file.isEmpty()) {
+            if (formed || adopts || file.isEmpty()) {
                 return;
             }
             Set<PeerUrl> list = Set.copyOf(file.get().all());
-            if (now - writtenAt < SAME_TIME && !list.equals(written) && world.calls.awsIsAccurate()) {
+            if (now - writtenAt < SAME_TIME
+                    && !list.equals(written)
+                    && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen)
+                    && !world.excusedBy.pause(program, now - MAX_AGE)
+                    && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated(program + " wrote " + list + " while another wrote " + written);
             }
-            written = list;
-            writtenAt = now;
+            if (!unseen && !program.pausedSince(now - MAX_AGE)) {
+                written = list;
+                writtenAt = now;
+            }
         }
     }
 
@@ -217,31 +242,46 @@ record FormingInvariants(Simulation world) {
         void wrote(Program program, String text) {
             PeersFileText file = PeersFileText.parse(text)
                     .orElseThrow(() -> violated("etcd cannot read what " + program + " wrote: " + text));
-            long since = world.time.now() - MAX_AGE;
-            // A program that was paused during a round writes an outdated file, and corrects it in the next round.
-            boolean late = changedAt >= since || world.disturbedSince(since) || program.pausedSince(since);
-            if (!world.plan.dataSeen() || late || isAnsweredDifferently(file)) {
-                return;
-            }
+
             world.launcher
                     .judge(program.machine, file)
                     .refusal()
-                    // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
-                    .filter(why -> !world.calls.awsMixes || why.equals(Launcher.DUPLICATE))
+                    .filter(why -> !excusesRefusal(program, file, why))
                     .ifPresent(why -> {
                         throw violated("etcd refuses what " + program + " wrote: " + why + "\n" + text);
                     });
         }
 
-        /** Whether one of the file's peers is not up to date, a stray, or of a replaced cluster: etcd may ask that one for the list. */
-        private boolean isAnsweredDifferently(PeersFileText file) {
-            Optional<Set<MemberId>> list = world.leader().map(FilesAreAccepted::ids);
-            return world.etcd.processes().stream()
+        private boolean excusesRefusal(Program program, PeersFileText file, String why) {
+            long since = world.time.now() - MAX_AGE;
+            List<SimulatedEtcd> peers = world.etcd.processes().stream()
                     .filter(process ->
                             file.all().stream().anyMatch(url -> url.host().equals(process.address())))
-                    .anyMatch(process -> world.strays.contains(process.disk.cluster)
-                            || world.aws.isGivenUp(process.disk.cluster)
-                            || list.filter(ids -> !ids.equals(ids(process))).isPresent());
+                    .toList();
+            List<SimulatedEtcd> foreign = peers.stream()
+                    .filter(peer -> world.strays.contains(peer.disk.cluster)
+                            || world.aws.isGivenUp(peer.disk.cluster)
+                            || world.leader()
+                                    .filter(it -> !it.disk.cluster.equals(peer.disk.cluster))
+                                    .isPresent())
+                    .toList();
+            return world.excuses(
+                            Excuse.RECENT_CHANGE,
+                            changedAt >= since || foreign.stream().anyMatch(peer -> peer.startedAt >= since))
+                    || world.excusedBy.faultSince(since)
+                    || world.excusedBy.pause(program, since)
+                    || world.excusedBy.unknownDataDirectory()
+                    || world.excuses(Excuse.OUTDATED_PEER, peers.stream().anyMatch(this::isOutdated))
+                    || (!foreign.isEmpty() && world.excusedBy.lostProbe(program, since))
+                    // Wrong addresses from AWS can hide members, but never excuse duplicate URLs.
+                    || world.excuses(Excuse.WRONG_AWS_ANSWER, world.calls.awsMixes && !why.equals(Launcher.DUPLICATE));
+        }
+
+        private boolean isOutdated(SimulatedEtcd peer) {
+            return world.etcd.anyProcess(it -> it.leads()
+                    && world.etcd.healthy(it)
+                    && it.disk.cluster.equals(peer.disk.cluster)
+                    && !ids(it).equals(ids(peer)));
         }
 
         private static Set<MemberId> ids(SimulatedEtcd process) {
@@ -249,22 +289,22 @@ record FormingInvariants(Simulation world) {
         }
     }
 
-    /** Data of a cluster that the operator gave up never starts again, if AWS is reachable. */
+    /** Data of a cluster that the operator gave up never starts again. */
     final class ReplacedDataStaysDown extends Invariant {
         @Override
         void launches(SimulatedInstance machine) {
             DataDisk data = machine.data;
-            boolean known = world.plan.examinesData()
-                    // A detached instance has no group, and so no tag.
-                    && machine.inGroup
-                    // The program may be paused between reading the tag and starting etcd.
-                    && !Objects.requireNonNull(machine.decider).pausedSince(world.time.now() - MAX_AGE)
-                    && world.calls.awsFailing == 0
-                    && world.calls.awsIsAccurate();
-            // A node reads the tag shortly before it starts etcd.
-            if (known
-                    && data != null
-                    && world.aws.wasTaggedFor(MAX_AGE, tag -> tag.replaced().contains(data.cluster.toString()))) {
+            if (data == null) {
+                return;
+            }
+            Predicate<ClusterTag> replaces = tag -> tag.replaced().contains(data.cluster.toString());
+            if (world.aws.isTagged(replaces)
+                    && !world.excusedBy.unexaminedData()
+                    && !world.excusedBy.beingOutside(machine)
+                    && !world.excuses(Excuse.RECENT_CHANGE, !world.aws.wasTaggedFor(MAX_AGE, replaces))
+                    && !world.excusedBy.pause(Objects.requireNonNull(machine.decider), world.time.now() - MAX_AGE)
+                    && !world.excuses(Excuse.AWS_UNREACHABLE, world.calls.awsFailing > 0)
+                    && !world.excusedBy.wrongAwsAnswer()) {
                 throw violated("etcd starts on " + machine + " with data of the replaced cluster " + data.cluster);
             }
         }
@@ -281,14 +321,17 @@ record FormingInvariants(Simulation world) {
 
         @Override
         void elected(SimulatedEtcd leader) {
-            if (restored.isEmpty() || !world.isOfGroup(leader)) {
+            if (restored.isEmpty() || world.strays.contains(leader.disk.cluster)) {
                 return;
             }
             ClusterId id = leader.disk.cluster;
             world.etcd.processes().stream()
-                    .filter(other -> other.leads() && world.etcd.healthy(other) && world.isOfGroup(other))
+                    .filter(other ->
+                            other.leads() && world.etcd.healthy(other) && !world.strays.contains(other.disk.cluster))
                     .filter(other -> !other.disk.cluster.equals(id))
                     .filter(other -> restored.contains(id) || restored.contains(other.disk.cluster))
+                    .filter(other -> !world.excusedBy.beingOutside(leader.machine)
+                            && !world.excusedBy.beingOutside(other.machine))
                     .findFirst()
                     .ifPresent(other -> {
                         throw violated("clusters " + id + " and " + other.disk.cluster + " serve at the same time");

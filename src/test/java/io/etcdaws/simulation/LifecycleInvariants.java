@@ -49,15 +49,17 @@ record LifecycleInvariants(Simulation world) {
                 return;
             }
             boolean applies = world.plan.has(Option.HOOKS)
-                    && !world.plan.has(Option.ONE_SHOT)
-                    && !world.plan.has(Option.JOIN_AS_VOTER)
-                    && world.plan.examinesData()
-                    && world.plan.steps().stream()
-                            .allMatch(step -> ANNOUNCED.contains(step.kind()) && step.at() > firstAt + SETTLING);
+                    && world.plan.steps().stream().allMatch(step -> ANNOUNCED.contains(step.kind()));
             if (applies
                     && world.leader()
                             .filter(leader -> leader.disk.last != null && leader.disk.last.holds(written))
-                            .isEmpty()) {
+                            .isEmpty()
+                    && !world.excuses(Excuse.NO_PERIODIC_MODE, world.plan.has(Option.ONE_SHOT))
+                    && !world.excuses(
+                            Excuse.YOUNG_CLUSTER,
+                            world.plan.steps().stream().anyMatch(step -> step.at() <= firstAt + SETTLING))
+                    && !world.excuses(Excuse.JOIN_AS_VOTER, world.plan.has(Option.JOIN_AS_VOTER))
+                    && !world.excusedBy.unexaminedData()) {
                 throw violated("the cluster is lost, although every change was announced");
             }
         }
@@ -89,21 +91,27 @@ record LifecycleInvariants(Simulation world) {
                     && world.aws.machines().stream()
                             .filter(other -> !released.contains(other) && !other.state.terminal())
                             .noneMatch(other -> isApplied(other, written));
-            boolean excused = !world.plan.has(Option.SNAPSHOTS)
-                    || machine.holdsCopy()
-                    || world.recovery.diskLostUnseen()
-                    || world.recovery.diskRolledBack()
-                    // After a reboot, only the tag says that the cluster has ever served.
-                    || (world.aws.tag.isEmpty() && machine.bootedAt > acknowledgedAt)
-                    || world.aws.isTagged(tag -> !tag.names(written.state().cluster())
-                            || tag.restore().isPresent())
-                    || !world.calls.awsIsAccurate()
-                    || world.snapshots.stream().anyMatch(snapshot -> snapshot.holds(written));
-            // A member that was behind may have saved its snapshot before it caught up.
-            boolean wasBehind = world.plan.steps().size() > 1 && !world.snapshots.isEmpty();
-            if (hasLastCopy && !excused && !wasBehind) {
+            boolean needed = world.plan.has(Option.SNAPSHOTS)
+                    && !machine.holdsCopy()
+                    && world.snapshots.stream().noneMatch(snapshot -> snapshot.holds(written));
+            if (hasLastCopy && needed && !excusesLoss(machine, written)) {
                 throw violated(program + " gives up the last copy of " + written + " without a snapshot");
             }
+        }
+
+        private boolean excusesLoss(SimulatedInstance machine, Entry written) {
+            return world.excusedBy.unseenDiskFault()
+                    || world.excusedBy.rolledBackDisk()
+                    || world.excuses(
+                            Excuse.UNKNOWN_DATA_DIRECTORY,
+                            world.recovery.dataUnseen() && machine.bootedAt > acknowledgedAt)
+                    || world.excuses(
+                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
+                            world.aws.isTagged(tag -> !tag.names(written.state().cluster())
+                                    || tag.restore().isPresent()))
+                    || world.excusedBy.wrongAwsAnswer()
+                    || world.excuses(
+                            Excuse.SNAPSHOT_BEHIND, world.plan.steps().size() > 1 && !world.snapshots.isEmpty());
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {

@@ -11,7 +11,7 @@ import io.etcdaws.rules.membership.Rule;
 import java.util.List;
 import java.util.Optional;
 
-/** Models an operator who fixes the problems that the program reports but cannot fix. */
+/** Models an operator who fixes the problems that the program reports but cannot fix. Each repair counts as an excuse. */
 record Operator(Simulation world) {
     void react(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
         if (decision.reason().rule() == Rule.JOIN_CLUSTER && world.time.now() > world.plan.quietAt() + 60_000) {
@@ -25,7 +25,7 @@ record Operator(Simulation world) {
         if (!stuck || world.time.now() <= world.plan.quietAt() + 20_000) {
             return;
         }
-        if (world.recovery.isAllLost() && machine.givenUp.isEmpty()) {
+        if (world.excuses(Excuse.MAJORITY_LOST, world.recovery.isAllLost() && machine.givenUp.isEmpty())) {
             String cluster = world.aws.tag.orElseThrow().cluster();
             world.note("operator", "gives up cluster " + cluster + " on " + machine.id);
             machine.givenUp = Optional.of(cluster);
@@ -36,7 +36,7 @@ record Operator(Simulation world) {
         if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
             keepClusterThatReturned();
         }
-        if (isRestoreBrokenOff(machine)) {
+        if (world.excuses(Excuse.RESTORE_BROKEN_OFF, isRestoreBrokenOff(machine))) {
             new RestoreCommand(world, machine, false).run();
             return;
         }
@@ -52,8 +52,9 @@ record Operator(Simulation world) {
         world.leader()
                 .map(leader -> leader.disk.cluster)
                 .filter(world.aws::isGivenUp)
-                .filter(cluster ->
-                        world.aws.isTagged(tag -> tag.forming() && tag.restore().isEmpty()))
+                .filter(cluster -> world.excuses(
+                        Excuse.GIVEN_UP_CLUSTER_RETURNS,
+                        world.aws.isTagged(tag -> tag.forming() && tag.restore().isEmpty())))
                 .ifPresent(cluster -> {
                     world.note("operator", "keeps cluster " + cluster + " after all");
                     world.aws.machines().forEach(machine -> machine.givenUp = Optional.empty());
@@ -67,8 +68,8 @@ record Operator(Simulation world) {
      */
     private void terminateDetachedWithOldData() {
         world.aws.machines().stream()
-                .filter(machine ->
-                        !machine.inGroup && machine.data != null && world.aws.isGivenUp(machine.data.cluster))
+                .filter(machine -> machine.data != null && world.aws.isGivenUp(machine.data.cluster))
+                .filter(machine -> !machine.state.terminal() && world.excusedBy.beingOutside(machine))
                 .forEach(world.aws::terminate);
     }
 
@@ -83,13 +84,12 @@ record Operator(Simulation world) {
 
     /** Whether a machine's data is a copy, was rolled back, or belongs to no member of the serving cluster. */
     private boolean isForeign(SimulatedInstance machine, DataDisk data) {
-        // The program sets a removed member's data aside if it can read it and decides before each start.
-        boolean operatorsTask = !world.plan.examinesData();
-        return data.rolledBack
-                || machine.holdsCopy()
-                || world.leader()
-                        .filter(leader -> !leader.disk.cluster.equals(data.cluster)
-                                || (operatorsTask && !leader.disk.lists(data.self)))
-                        .isPresent();
+        Optional<DataDisk> leading = world.leader().map(leader -> leader.disk);
+        return world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
+                || world.excuses(Excuse.COPY_STAYS_DOWN, machine.holdsCopy())
+                || world.excuses(
+                        Excuse.DATA_OF_OTHER_CLUSTER,
+                        leading.filter(it -> !it.cluster.equals(data.cluster)).isPresent())
+                || (leading.filter(it -> !it.lists(data.self)).isPresent() && world.excusedBy.unexaminedData());
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The group makes progress. */
@@ -34,15 +35,26 @@ record ProgressInvariants(Simulation world) {
         private static final long SOON = 60_000;
 
         private long missingSince = -1;
+        private Optional<Excuse> lastExcuse = Optional.empty();
+        private long excusedAt;
 
         @Override
         void tick() {
             long now = world.time.now();
-            if (!world.recovery.isDueToServe()) {
+            if (!world.recovery.isIntactQuorumDown()) {
                 missingSince = -1;
-            } else if (missingSince < 0) {
+                return;
+            }
+            world.recovery.whyIntactQuorumIsDown().ifPresent(excuse -> {
+                lastExcuse = Optional.of(excuse);
+                excusedAt = now;
+            });
+            if (missingSince < 0) {
                 missingSince = now;
-            } else if (now - missingSince > SOON) {
+            } else if (now - missingSince > SOON
+                    && lastExcuse
+                            .filter(it -> world.excuses(it, now - excusedAt <= SOON))
+                            .isEmpty()) {
                 throw violated(
                         "a quorum of intact disks runs, and has not served for " + (now - missingSince) / 1000 + " s");
             }
@@ -53,9 +65,14 @@ record ProgressInvariants(Simulation world) {
     final class ConvergesInTheEnd extends Invariant {
         @Override
         void over() {
-            boolean excused =
-                    world.plan.has(Option.ONE_SHOT) || world.convergedFor() >= 0 || world.recovery.needsOperator();
-            if (!excused) {
+            boolean oneShot = world.plan.has(Option.ONE_SHOT);
+            boolean converged = oneShot ? world.mismatch().isEmpty() : world.convergedFor() >= 0;
+            if (!converged
+                    && world.recovery
+                            .whyOperatorIsNeeded()
+                            .filter(it -> world.excuses(it, true))
+                            .isEmpty()
+                    && !world.excuses(Excuse.NO_PERIODIC_MODE, oneShot)) {
                 String rounds = world.aws.machines().stream()
                         .flatMap(machine -> machine.programs.stream())
                         .map(it -> "\n  " + it + ": " + (it.last == null ? "nothing yet" : Transcript.round(it.last)))

@@ -29,23 +29,43 @@ record RebuildInvariants(Simulation world) {
 
     /** A rebuild never removes a member with good data, and so never sets that data aside. */
     final class GoodDataIsNeverGivenUp extends Invariant {
-        private boolean wrongMajority;
+        /** The members that had not compared their data yet while wrong values had a majority. */
+        private final Set<MemberId> unwarned = new HashSet<>();
 
-        /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
         @Override
         void committed(SimulatedEtcd leader, Entry entry) {
-            int wrong = leader.disk.wrongValues;
-            wrongMajority |= wrong != 0
-                    && entry.state()
-                            .hasQuorumOf(voter -> world.survivingDisks()
-                                    .anyMatch(disk -> disk.self.equals(voter.id()) && disk.wrongValues == wrong));
+            noteWrongMajority(leader.disk.wrongValues, entry.state());
+        }
+
+        @Override
+        void ready(SimulatedEtcd process) {
+            noteWrongMajority(process.disk.wrongValues, process.state());
+        }
+
+        /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
+        private void noteWrongMajority(int wrong, ClusterState state) {
+            boolean wrongMajority = wrong != 0
+                    && state.hasQuorumOf(voter -> world.survivingDisks()
+                            .anyMatch(disk -> disk.self.equals(voter.id()) && disk.wrongValues == wrong));
+            if (wrongMajority) {
+                for (SimulatedInstance machine : world.machines()) {
+                    DataDisk data = machine.data;
+                    if (data != null
+                            && machine.witnesses
+                                    .filter(it -> it.of().member().equals(data.self))
+                                    .isEmpty()) {
+                        unwarned.add(data.self);
+                    }
+                }
+            }
         }
 
         @Override
         void sent(InFlight flight) {
             if (isRebuild(flight)
                     && !flight.machine().hasData(BadData::isBad)
-                    && !world.excuses(Excuse.WRONG_MAJORITY, wrongMajority)) {
+                    && !world.excuses(
+                            Excuse.WRONG_MAJORITY, flight.machine().hasData(data -> unwarned.contains(data.self)))) {
                 throw violated(flight + " gives up good data");
             }
         }
@@ -64,12 +84,12 @@ record RebuildInvariants(Simulation world) {
 
         @Override
         void removedVoter(SimulatedEtcd leader, Entry entry, InFlight flight, Member voter) {
-            if (!rebuilds.contains(flight) || world.disturbedSince(flight.blindSince())) {
+            if (!rebuilds.contains(flight)) {
                 return;
             }
             int voters = entry.state().voters().size();
             int running = entry.state().countVoters(other -> world.etcd.reaches(leader, other.id()));
-            if (voters < 2 || running < voters) {
+            if ((voters < 2 || running < voters) && !world.excusedBy.faultSince(flight.blindSince())) {
                 throw violated(flight + " left " + running + " running of " + voters + " voters");
             }
         }
@@ -79,7 +99,7 @@ record RebuildInvariants(Simulation world) {
     final class NoLogWithAHoleStarts extends Invariant {
         @Override
         void launches(SimulatedInstance machine) {
-            if (world.plan.examinesData() && machine.hasData(data -> data.logWithHole)) {
+            if (machine.hasData(data -> data.logWithHole) && !world.excusedBy.unexaminedData()) {
                 throw violated(machine + " starts etcd with a hole in its log");
             }
         }

@@ -94,17 +94,22 @@ final class Recovery {
 
     /** Whether the faults have left a state that only an operator can repair. */
     boolean needsOperator() {
-        return diskLostUnseen()
-                || world.badData.needsOperator()
-                || listsOldAddress()
-                || learnerServesOutside()
-                || listsMemberAsUnstarted()
-                || allOutside()
-                || tooFewToReplaceRootVolume()
-                || (world.leader().isEmpty()
-                        && (initialClusterCannotForm() || unseenDataIsHeld() || waitsForSeenCluster()))
-                || foreignMemberIsDead()
-                || dataWereLost();
+        return whyOperatorIsNeeded().isPresent();
+    }
+
+    Optional<Excuse> whyOperatorIsNeeded() {
+        boolean down = world.leader().isEmpty();
+        return Excuse.FOUNDERS_GONE
+                .when(down && initialClusterCannotForm())
+                .or(() -> Excuse.MAJORITY_LOST.when(dataWereLost()))
+                .or(() -> Excuse.OUTSIDE_THE_GROUP.when(learnerServesOutside() || allOutside()))
+                .or(() -> Excuse.LISTED_AS_UNSTARTED.when(listsMemberAsUnstarted()))
+                .or(() -> Excuse.TOO_FEW_FOR_ROOT_VOLUME.when(tooFewToReplaceRootVolume()))
+                .or(() -> Excuse.SEEN_CLUSTER_GONE.when(down && waitsForSeenCluster()))
+                .or(() -> Excuse.MEMBER_WITH_DNS_NAME.when(foreignMemberIsDead()))
+                .or(() -> Excuse.OLD_ADDRESS.when(listsOldAddress()))
+                .or(() -> Excuse.UNKNOWN_DATA_DIRECTORY.when(diskLostUnseen() || (down && unseenDataIsHeld())))
+                .or(world.badData::whyOperatorIsNeeded);
     }
 
     /** In a group of one or two, no member can reboot without costing the quorum. */
@@ -186,18 +191,24 @@ final class Recovery {
 
     /** Whether no cluster serves, although all faults have stopped and one could. */
     boolean isDueToServe() {
-        return world.quiet
-                && world.leader().isEmpty()
-                && isQuorumIntact()
-                && !diskLostUnseen()
-                // Nodes that cannot see their data may have begun to form another cluster.
-                && !(dataUnseen() && initialClusterCannotForm());
+        return isIntactQuorumDown() && whyIntactQuorumIsDown().isEmpty();
+    }
+
+    boolean isIntactQuorumDown() {
+        return world.quiet && world.leader().isEmpty() && isQuorumIntact(machine -> true);
+    }
+
+    Optional<Excuse> whyIntactQuorumIsDown() {
+        // Nodes that cannot see their data may have begun to form another cluster.
+        return Excuse.UNKNOWN_DATA_DIRECTORY
+                .when(diskLostUnseen() || (dataUnseen() && initialClusterCannotForm()))
+                .or(() -> Excuse.SAME_IDS_AGAIN.when(!isQuorumIntact(machine -> !hasBegunAgain(machine))));
     }
 
     /** Whether a quorum of a cluster's voters have intact data on running machines of the group. */
-    private boolean isQuorumIntact() {
+    private boolean isQuorumIntact(Predicate<SimulatedInstance> counts) {
         Predicate<Member> intact =
-                voter -> world.aws.inGroup().anyMatch(it -> it.runs() && isIntact(it, voter) && !hasBegunAgain(it));
+                voter -> world.aws.inGroup().anyMatch(it -> it.runs() && isIntact(it, voter) && counts.test(it));
         return newest(disksThatRun().filter(disk -> disk.decided() && !world.strays.contains(disk.cluster)))
                 .filter(latest -> !world.aws.isGivenUp(latest.cluster()) && latest.hasQuorumOf(intact))
                 .isPresent();

@@ -61,6 +61,7 @@ final class Simulation implements EtcdModel.Watcher {
     final Launcher launcher;
     final Coverage coverage;
     final Recovery recovery = new Recovery(this);
+    final CommonExcuses excusedBy = new CommonExcuses(this);
     final BadData badData = new BadData(this);
     final List<InFlight> inFlight = new ArrayList<>();
 
@@ -171,7 +172,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** Returns whether the excuse applies, and counts it if so. Ask only about a promise that is broken. */
     boolean excuses(Excuse excuse, boolean applies) {
-        if (applies && excused.add(excuse)) {
+        if (applies && violation.isEmpty() && excused.add(excuse)) {
             note("world", "EXCUSED " + excuse);
         }
         return applies;
@@ -189,6 +190,8 @@ final class Simulation implements EtcdModel.Watcher {
         boolean settled = !plan.has(Option.ONE_SHOT)
                 ? convergedFor() > Program.INTERVAL.toMillis() * 5 / 4
                 : time.now() > plan.quietAt() + 40_000;
+        // The need may have ended since the last round, for example with an election.
+        needsOperator = needsOperator && recovery.needsOperator();
         return quiet && (settled || needsOperator) && !recovery.isDueToServe();
     }
 
@@ -533,6 +536,23 @@ final class Simulation implements EtcdModel.Watcher {
 
     /** The reason why the group has not converged; empty if it has. */
     String notConverged() {
+        String mismatch = mismatch();
+        if (!mismatch.isEmpty()) {
+            return mismatch;
+        }
+        for (Instance instance : aws.group().expected()) {
+            SimulatedInstance machine = aws.machine(instance.id()).orElseThrow();
+            if (machine.periodic().isEmpty()
+                    || machine.periodic().stream()
+                            .anyMatch(program -> !(program.decision().orElse(null) instanceof Converged))) {
+                return "the program on " + machine + " has not decided that all has converged";
+            }
+        }
+        return "";
+    }
+
+    /** How the cluster differs from the group; empty if they match. */
+    String mismatch() {
         Optional<SimulatedEtcd> leader = leader();
         if (leader.isEmpty()) {
             return "no cluster serves with quorum";
@@ -563,11 +583,6 @@ final class Simulation implements EtcdModel.Watcher {
             }
             if (!plan.has(Option.DNS_NAMES) && members.stream().noneMatch(member -> member.isAt(machine.address))) {
                 return "the member list does not know the address of " + machine;
-            }
-            if (machine.periodic().isEmpty()
-                    || machine.periodic().stream()
-                            .anyMatch(program -> !(program.decision().orElse(null) instanceof Converged))) {
-                return "the program on " + machine + " has not decided that all has converged";
             }
         }
         return "";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.simulation.EtcdModel.Version;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import java.util.ArrayList;
@@ -77,11 +78,64 @@ final class SimulationTest {
                 new Step(30_002, Kind.RETIRE, 0, 1));
     }
 
+    @Test
+    void aNodeThatRebootsInTheShutdownOfAnUntaggedClusterSavesALastSnapshot() {
+        assertHolds(new Plan(
+                1,
+                1,
+                Version.V3_5,
+                Set.of(Option.HOOKS, Option.SNAPSHOTS),
+                List.of(
+                        new Step(5_000, Kind.TAG_REFUSED, 0, 150),
+                        new Step(60_000, Kind.SHUT_DOWN, 0, 100),
+                        new Step(60_001, Kind.READDRESS, 0, 1)),
+                180_000));
+    }
+
+    @Test
+    void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
+        assertHolds(new Plan(
+                5480132761104921085L,
+                5,
+                Version.V3_5_OLD,
+                Set.of(Option.JOIN_AS_VOTER, Option.DNS_NAMES),
+                List.of(new Step(1_307, Kind.SHUT_DOWN, 2, 30), new Step(6_460, Kind.REPLACE_ROOT_VOLUMES, 1, 23)),
+                65_000));
+    }
+
+    @Test
+    void aClusterThatReturnsFromTheWarmPoolGetsTimeToRebuildADamagedMember() {
+        assertHolds(new Plan(
+                5970770803483939721L,
+                5,
+                Version.V3_5_OLD,
+                Set.of(Option.HOOKS, Option.WARM_POOL),
+                List.of(new Step(42_267, Kind.SPOIL_DURING_REPLACEMENT, 1, 8), new Step(53_071, Kind.SHUT_DOWN, 1, 36)),
+                65_000));
+    }
+
+    @Test
+    void aFounderThatCopiesAWrongLeaderOnlyOutvotesANodeThatHasNeverCompared() {
+        assertHolds(new Plan(
+                -3803502928960968911L,
+                3,
+                Version.V3_5,
+                Set.of(Option.STARTS_WITHOUT_DECISION, Option.SNAPSHOTS),
+                List.of(new Step(1_382, Kind.TWIN, 0, 19), new Step(11_810, Kind.CORRUPT_ALARM, 0, 16)),
+                20_000));
+    }
+
     /** Runs the steps in a group with lifecycle hooks. The faults last longer than a hook's timeout. */
     private void assertHolds(int nodes, Step... steps) {
-        for (long seed = 1; seed <= 10; seed++) {
-            Plan plan = new Plan(seed, nodes, EtcdModel.Version.V3_5, Set.of(Option.HOOKS), List.of(steps), 180_000);
-            assertEquals(Optional.empty(), Simulation.run(plan, actors));
+        assertHolds(new Plan(1, nodes, Version.V3_5, Set.of(Option.HOOKS), List.of(steps), 180_000));
+    }
+
+    /** Also runs the plan with nine other timings. */
+    private void assertHolds(Plan plan) {
+        for (int i = 0; i < 10; i++) {
+            Plan timed = new Plan(
+                    plan.seed() + i, plan.nodes(), plan.version(), plan.options(), plan.steps(), plan.quietAt());
+            assertEquals(Optional.empty(), Simulation.run(timed, actors));
         }
     }
 
