@@ -2,10 +2,7 @@ package io.etcdaws.etcd;
 
 import io.etcdaws.files.LimitedFile;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.math.BigInteger;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -15,13 +12,17 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 
 /** A PEM file as openssl and cfssl write it, with several blocks and comments. */
 public record Pem(Path file, String text) {
@@ -33,14 +34,9 @@ public record Pem(Path file, String text) {
     // RFC 7468. Text between the blocks is skipped.
     private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 ]+)-----");
 
-    private static final byte[] VERSION_ZERO = HexFormat.of().parseHex("020100");
-    private static final byte[] OID_RSA_AND_NULL = HexFormat.of().parseHex("06092a864886f70d0101010500");
-    private static final byte[] OID_EC = HexFormat.of().parseHex("06072a8648ce3d0201");
-
-    private static final int DER_SEQUENCE = 0x30;
-    private static final int DER_OCTET_STRING = 0x04;
-    private static final int DER_OBJECT_IDENTIFIER = 0x06;
-    private static final int DER_CURVE_OF_KEY = 0xa0;
+    // The library's constants would create hundreds of other identifiers.
+    private static final String RSA = "1.2.840.113549.1.1.1";
+    private static final String EC = "1.2.840.10045.2.1";
 
     /** At least one. */
     public List<X509Certificate> certificates() throws CredentialsException {
@@ -80,8 +76,8 @@ public record Pem(Path file, String text) {
         byte[] der = der(block);
         return switch (block.label()) {
             case "PRIVATE KEY" -> decode(der, "EC", "RSA", "EdDSA");
-            case "RSA PRIVATE KEY" -> decode(pkcs8(element(DER_SEQUENCE, OID_RSA_AND_NULL), der), "RSA");
-            case "EC PRIVATE KEY" -> decode(pkcs8(element(DER_SEQUENCE, OID_EC, curveOf(der, curve)), der), "EC");
+            case "RSA PRIVATE KEY" -> decode(pkcs8(der, true, curve), "RSA");
+            case "EC PRIVATE KEY" -> decode(pkcs8(der, false, curve), "EC");
             default ->
                 throw invalid("a key of the kind '" + block.label()
                         + "', which is not supported. Use PKCS#8, PKCS#1 (RSA) or SEC1 (EC)");
@@ -100,61 +96,29 @@ public record Pem(Path file, String text) {
         throw invalid("an unreadable private key: " + why);
     }
 
-    /** Wraps an older form into PKCS#8. */
-    private static byte[] pkcs8(byte[] algorithm, byte[] key) {
-        return element(DER_SEQUENCE, VERSION_ZERO, algorithm, element(DER_OCTET_STRING, key));
+    /** Wraps PKCS#1 or SEC1 into PKCS#8, the only form that the JDK reads. */
+    private byte[] pkcs8(byte[] der, boolean isRsa, byte[] parameters) throws CredentialsException {
+        try {
+            ASN1Sequence key = ASN1Sequence.getInstance(der);
+            AlgorithmIdentifier algorithm = isRsa
+                    ? new AlgorithmIdentifier(new ASN1ObjectIdentifier(RSA), DERNull.INSTANCE)
+                    : new AlgorithmIdentifier(new ASN1ObjectIdentifier(EC), curveOf(key, parameters));
+            return new PrivateKeyInfo(algorithm, key).getEncoded();
+        } catch (IOException | RuntimeException e) {
+            throw invalid("an incomplete private key");
+        }
     }
 
     /** The curve, from the key or from the parameters block before it. */
-    private byte[] curveOf(byte[] sec1, byte[] parameters) throws CredentialsException {
-        try {
-            ByteBuffer fields =
-                    ByteBuffer.wrap(readContent(ByteBuffer.wrap(sec1).position(1)));
-            while (fields.hasRemaining()) {
-                int tag = fields.get() & 0xff;
-                byte[] content = readContent(fields);
-                if (tag == DER_CURVE_OF_KEY && isNamedCurve(content)) {
-                    return content;
-                }
-            }
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw invalid("an incomplete private key");
+    private ASN1ObjectIdentifier curveOf(ASN1Sequence sec1, byte[] parameters)
+            throws CredentialsException, IOException {
+        if (ECPrivateKey.getInstance(sec1).getParametersObject() instanceof ASN1ObjectIdentifier own) {
+            return own;
         }
-        if (!isNamedCurve(parameters)) {
-            throw invalid("an EC private key without its curve");
+        if (ASN1Primitive.fromByteArray(parameters) instanceof ASN1ObjectIdentifier named) {
+            return named;
         }
-        return parameters;
-    }
-
-    private static boolean isNamedCurve(byte[] der) {
-        return der.length > 0 && der[0] == DER_OBJECT_IDENTIFIER;
-    }
-
-    /** Reads the length and the content of an element. A long length begins with the number of its bytes. */
-    private static byte[] readContent(ByteBuffer der) {
-        int first = der.get() & 0xff;
-        return read(der, first < 0x80 ? first : new BigInteger(1, read(der, first & 0x7f)).intValue());
-    }
-
-    private static byte[] read(ByteBuffer der, int count) {
-        byte[] bytes = new byte[Objects.checkIndex(count, der.remaining() + 1)];
-        der.get(bytes);
-        return bytes;
-    }
-
-    private static byte[] element(int tag, byte[]... parts) {
-        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(tag);
-        if (length < 0x80) {
-            out.write(length);
-        } else {
-            int octets = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 7) / 8;
-            out.write(0x80 | octets);
-            out.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array(), Integer.BYTES - octets, octets);
-        }
-        Arrays.stream(parts).forEach(out::writeBytes);
-        return out.toByteArray();
+        throw invalid("an EC private key without its curve");
     }
 
     private X509Certificate certificate(Block block) throws CredentialsException {

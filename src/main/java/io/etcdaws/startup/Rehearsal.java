@@ -1,6 +1,7 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.cli.ProcessExit;
+import io.etcdaws.node.certificates.X509;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.os.ChildProcess;
 import io.etcdaws.os.ScratchDirectory;
@@ -47,6 +48,7 @@ final class Rehearsal {
 
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
+        require(X509.key(X509.newKey()).isPresent(), "a key of a node can be read");
         StandIn standIn = new StandIn();
         String aws = "https://localhost:" + standIn.serveApis(keys, PASSWORD);
         System.setProperty("javax.net.ssl.trustStore", keys.toString());

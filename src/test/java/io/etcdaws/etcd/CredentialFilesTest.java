@@ -28,6 +28,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -194,5 +196,15 @@ class CredentialFilesTest {
 
     private CredentialFiles files() {
         return new CredentialFiles(settings.build());
+    }
+
+    @Test
+    void refusesAKeyThatIsNestedWithoutEnd() {
+        String body = Base64.getMimeEncoder().encodeToString(HexFormat.of().parseHex("3080".repeat(100_000)));
+        Pem pem = new Pem(
+                Path.of("test.pem"), "-----BEGIN EC PRIVATE KEY-----\n" + body + "\n-----END EC PRIVATE KEY-----");
+        assertEquals(
+                "the file test.pem contains an incomplete private key",
+                assertThrows(CredentialsException.class, pem::privateKey).getMessage());
     }
 }

@@ -34,13 +34,13 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /** Reads certificates and keys in PEM, and creates keys. What cannot be read counts as missing. */
-final class X509 {
+public final class X509 {
     private static final int KEY_BITS = 256;
 
     private X509() {}
 
     /** In the form of {@code openssl ecparam -genkey}. */
-    static String newKey() throws IOException {
+    public static String newKey() throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -78,7 +78,7 @@ final class X509 {
     }
 
     /** The first one. */
-    static Optional<PrivateKey> key(String text) {
+    public static Optional<PrivateKey> key(String text) {
         try {
             return Optional.of(new Pem(Path.of(""), text).privateKey());
         } catch (CredentialsException e) {
