@@ -7,7 +7,7 @@ import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
-import io.etcdaws.node.reports.LocalPages;
+import io.etcdaws.node.DirectHttp;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -61,9 +61,9 @@ final class MetricsCommand implements Change<MetricsCommand.Plan> {
                 .find("ETCD_LISTEN_METRICS_URLS")
                 .orElse("http://127.0.0.1:2381")
                 .split(",", 2)[0];
-        var ready = LocalPages.fetch(management + "/health/ready");
-        var ofEtcdAws = LocalPages.fetch(management + "/metrics");
-        var ofEtcd = LocalPages.fetch(etcd + "/metrics");
+        var ready = DirectHttp.fetch(management + "/health/ready");
+        var ofEtcdAws = DirectHttp.fetch(management + "/metrics");
+        var ofEtcd = DirectHttp.fetch(etcd + "/metrics");
         return AlarmMetrics.of(
                 ready.join().isPresent(),
                 ofEtcdAws.join().orElse(""),

@@ -12,7 +12,7 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.node.reports.LocalPages;
+import io.etcdaws.node.DirectHttp;
 import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.Restorable;
@@ -62,7 +62,7 @@ record RecordingFacts(Settings settings, ClusterAccess access, Observation seen)
     private Optional<RecordingView> askPeriodicMode() {
         try {
             return settings.managementAddress()
-                    .flatMap(address -> LocalPages.fetch(statusUrl(address)).join())
+                    .flatMap(address -> DirectHttp.fetch(statusUrl(address)).join())
                     .map(page -> new Gson().fromJson(page, NodeStatus.class))
                     .map(NodeStatus::recording);
         } catch (JsonParseException e) {

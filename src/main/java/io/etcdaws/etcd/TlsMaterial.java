@@ -6,12 +6,10 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +18,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -60,19 +57,24 @@ final class TlsMaterial {
         }
         Path file = caFile.get();
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (X509Certificate certificate : certificates(file)) {
-                warnUnlessValid(file, certificate);
-                store.setCertificateEntry("ca-" + store.size(), certificate);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            return factory.getTrustManagers();
+            List<X509Certificate> authorities = certificates(file);
+            authorities.forEach(it -> warnUnlessValid(file, it));
+            return trusting(authorities);
         } catch (GeneralSecurityException | IOException e) {
             throw new CredentialsException(
                     "cannot use the certificates in " + file + " as a trust store: " + e.getMessage(), e);
         }
+    }
+
+    static TrustManager[] trusting(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (X509Certificate certificate : authorities) {
+            store.setCertificateEntry("ca-" + store.size(), certificate);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
     }
 
     private KeyManager identity(Path certFile, Path keyFile) throws CredentialsException {
@@ -90,7 +92,7 @@ final class TlsMaterial {
                     + subjectOf(chain.get(0)));
         }
         warnUnlessValid(certFile, chain.get(0));
-        return new SingleIdentity(chain.toArray(X509Certificate[]::new), key);
+        return new ClientIdentity(chain, key);
     }
 
     private List<X509Certificate> certificates(Path file) throws CredentialsException {
@@ -117,60 +119,6 @@ final class TlsMaterial {
 
     private static String subjectOf(X509Certificate certificate) {
         return "'" + certificate.getSubjectX500Principal().getName() + "'";
-    }
-
-    /**
-     * Always offers the client certificate, as curl does. The JDK would silently offer none if the server names another
-     * authority.
-     */
-    private static final class SingleIdentity extends X509ExtendedKeyManager {
-        private static final String ALIAS = "client";
-
-        private final X509Certificate[] chain;
-        private final PrivateKey key;
-
-        SingleIdentity(X509Certificate[] chain, PrivateKey key) {
-            this.chain = chain;
-            this.key = key;
-        }
-
-        @Override
-        public @Nullable String chooseEngineClientAlias(
-                String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            return Arrays.asList(keyTypes).contains(key.getAlgorithm()) ? ALIAS : null;
-        }
-
-        @Override
-        public @Nullable String chooseClientAlias(
-                String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-            return chooseEngineClientAlias(keyTypes, issuers, null);
-        }
-
-        @Override
-        public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-            return new String[] {ALIAS};
-        }
-
-        @Override
-        public X509Certificate[] getCertificateChain(String alias) {
-            return chain.clone();
-        }
-
-        @Override
-        public PrivateKey getPrivateKey(String alias) {
-            return key;
-        }
-
-        @Override
-        public String @Nullable [] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-            return null;
-        }
-
-        @Override
-        public @Nullable String chooseServerAlias(
-                String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-            return null;
-        }
     }
 
     /** Accepts any certificate, as curl -k does. */

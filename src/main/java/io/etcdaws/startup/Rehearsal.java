@@ -1,16 +1,16 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.cli.ProcessExit;
+import io.etcdaws.node.DirectHttp;
 import io.etcdaws.node.certificates.X509;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.os.ChildProcess;
 import io.etcdaws.os.ScratchDirectory;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -34,7 +34,7 @@ final class Rehearsal {
 
     private Rehearsal() {}
 
-    public static void main(String[] arguments) throws InterruptedException {
+    public static void main(String[] arguments) {
         ProcessExit.after(LIMIT, () -> require(false, "over within " + LIMIT.toSeconds() + " s"));
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
             rehearse(scratch.path());
@@ -44,7 +44,7 @@ final class Rehearsal {
         System.exit(0);
     }
 
-    private static void rehearse(Path directory) throws IOException, GeneralSecurityException, InterruptedException {
+    private static void rehearse(Path directory) throws IOException, GeneralSecurityException {
 
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
@@ -80,12 +80,12 @@ final class Rehearsal {
         periodic.setDaemon(true);
         periodic.start();
         String pages = "http://127.0.0.1:" + management;
-        while (fetchStatus(URI.create(pages + "/health/ready")) != HttpURLConnection.HTTP_OK) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
+        while (Threads.await(DirectHttp.fetch(pages + "/health/ready")).isEmpty()) {
+            Threads.sleep(POLL_INTERVAL);
         }
-        Thread.sleep(TIME_FOR_ROUNDS.toMillis());
+        Threads.sleep(TIME_FOR_ROUNDS);
         for (String page : new String[] {"/", "/status", "/metrics", "/health/live", "/health/ready"}) {
-            require(fetchStatus(URI.create(pages + page)) == HttpURLConnection.HTTP_OK, page + " is there");
+            require(Threads.await(DirectHttp.fetch(pages + page)).isPresent(), page + " is there");
         }
     }
 
@@ -97,18 +97,6 @@ final class Rehearsal {
         keytool.directory(directory.toFile()).inheritIO();
         require(ChildProcess.run(keytool, LIMIT, "Check this Java").exitCode() == 0, "keytool creates a key");
         return directory.resolve("keys");
-    }
-
-    /** The HTTP status, or 0 without a connection. */
-    private static int fetchStatus(URI page) {
-        try {
-            HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
-            int status = connection.getResponseCode();
-            connection.disconnect();
-            return status;
-        } catch (IOException e) {
-            return 0;
-        }
     }
 
     /** An incomplete rehearsal must not leave an archive. */

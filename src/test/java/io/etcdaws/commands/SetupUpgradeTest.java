@@ -41,7 +41,7 @@ class SetupUpgradeTest {
         host.write("/var/lib/etcd/member/snap/db", "");
         host.write(OLDER_SNAPSHOT, "");
         host.prints("date", String.valueOf(Instant.now().plusSeconds(60).getEpochSecond()));
-        host.prints("curl", "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}");
+        host.etcdVersions = "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}";
         host.on(SAVE, command -> new Result(0, "saved " + host.write(command.get(3), ""), ""));
         runs(7);
         upgrade = "--again --restart-etcd 5m --etcd-set ETCD_A=b " + host.release("/new", etcd("3.6.17"));

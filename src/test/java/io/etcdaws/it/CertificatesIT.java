@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.commands.certificates.NodeCommands;
 import io.etcdaws.node.Programs;
+import io.etcdaws.node.certificates.LocalEtcd;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.rules.certificates.PkiFile;
 import java.io.IOException;
@@ -126,6 +127,12 @@ final class CertificatesIT {
         assertMay(CLIENT, "get etcd-aws/membership-lock");
         assertMayNot(CLIENT, "put etcd-aws/membership-lock mine");
         assertEquals("[]", commands.plan("offer"));
+    }
+
+    @Test
+    void readsTheVersionsWithTheCertificateOfTheNode() throws IOException {
+        assertTrue(LocalEtcd.versions(node.machine, commands.etcd, true).contains("\"etcdcluster\":"));
+        assertEquals("", LocalEtcd.versions(node.machine, commands.etcd, false));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.certificates.LocalEtcd;
 import io.etcdaws.node.certificates.TlsSite;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -17,8 +18,6 @@ import java.util.function.Function;
 
 /** The group {@code certificates}, in the order of its help. */
 public final class CertificateCommands {
-    private static final String OWN_ETCD = "127.0.0.1:2379";
-
     private CertificateCommands() {}
 
     public static List<Command> all() {
@@ -44,7 +43,7 @@ public final class CertificateCommands {
 
     private static TlsSite thisMachine(Session session) {
         Machine machine = Machine.local(session.environment());
-        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), OWN_ETCD);
+        return new TlsSite(machine, downloads(machine, session), InstantSource.system(), LocalEtcd.ENDPOINT);
     }
 
     /** Settings are read and actors are started only for a source in AWS. */

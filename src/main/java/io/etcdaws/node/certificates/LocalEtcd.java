@@ -1,5 +1,8 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.node.DirectHttp;
+import io.etcdaws.node.Machine;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.certificates.Installed;
 import io.etcdaws.rules.certificates.PkiFile;
 import java.io.IOException;
@@ -7,7 +10,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Calls the etcd of this node, with the files that were read. */
-record LocalEtcd(Installed node, String endpoint) {
+public record LocalEtcd(Installed node, String endpoint) {
+    public static final String ENDPOINT = "127.0.0.1:2379";
+
+    /** The page {@code /version}, or a text without versions if etcd does not answer. */
+    public static String versions(Machine machine, String endpoint, boolean tls) throws IOException {
+        return tls
+                ? EtcdCall.get(new PkiDirectory(machine).read(), endpoint, "/version")
+                        .answer()
+                : Threads.await(DirectHttp.fetch("http://" + endpoint + "/version"))
+                        .orElse("");
+    }
+
     static LocalEtcd at(TlsSite site) throws IOException {
         return new LocalEtcd(site.installed(), site.etcd());
     }

@@ -30,6 +30,9 @@ public record Host(
     public interface Cloud {
         void fetch(String source, Path target) throws IOException;
 
+        /** What this node's etcd answers at {@code /version}. */
+        String etcdVersions(Tls tls) throws IOException;
+
         String instanceId();
 
         String region();

@@ -8,6 +8,7 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.logging.Logging;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
+import io.etcdaws.node.certificates.LocalEtcd;
 import io.etcdaws.node.certificates.NodeCertificates;
 import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.reports.UnitEnvironment;
@@ -78,6 +79,11 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     @Override
     public void fetch(String source, Path target) throws IOException {
         downloads.fetch(source, target);
+    }
+
+    @Override
+    public String etcdVersions(Tls tls) throws IOException {
+        return LocalEtcd.versions(machine, LocalEtcd.ENDPOINT, tls.isOn());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.etcdaws.node.setup;
 
 import static io.etcdaws.rules.setup.Layout.DATA;
-import static io.etcdaws.rules.setup.Layout.PKI;
 
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.reconcile.CommandFailed;
@@ -14,7 +13,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,22 +101,12 @@ record RunningEtcd(Host host, long process) {
         String printed = host.programs()
                 .run(List.of(next.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"))
                 .output();
-        Optional<EtcdVersion> cluster = versionIn(askForVersions(tls), "\"etcdcluster\": ?\"");
+        Optional<EtcdVersion> cluster = versionIn(host.cloud().etcdVersions(tls), "\"etcdcluster\": ?\"");
         Optional<String> problem = versionIn(printed, "etcd Version: ")
                 .flatMap(version -> cluster.flatMap(it -> Restart.whyTooOld(version, it)));
         if (problem.isPresent()) {
             throw Host.failure(problem.get());
         }
-    }
-
-    private String askForVersions(Tls tls) throws IOException {
-        List<String> curl = new ArrayList<>(List.of("curl", "-fsS", "--noproxy", "*", "--max-time", "5"));
-        if (tls.isOn()) {
-            curl.addAll(
-                    List.of("--cacert", PKI + "/ca.pem", "--cert", PKI + "/node.pem", "--key", PKI + "/node-key.pem"));
-        }
-        curl.add((tls.isOn() ? "https" : "http") + "://127.0.0.1:2379/version");
-        return host.programs().run(curl, Map.of()).output();
     }
 
     private static Optional<EtcdVersion> versionIn(String text, String before) {

@@ -36,6 +36,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final Machine machine;
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
+    public String etcdVersions = "";
 
     /** Whether the real clients call the servers that the environment names. */
     public boolean usesSdk;
@@ -153,6 +154,11 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
             throw new IOException("cannot fetch " + source);
         }
         Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    @Override
+    public String etcdVersions(Tls tls) {
+        return etcdVersions;
     }
 
     @Override
