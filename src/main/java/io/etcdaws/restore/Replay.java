@@ -8,6 +8,7 @@ import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.os.ScratchDirectory;
+import io.etcdaws.os.Threads;
 import io.etcdaws.protobuf.ProtobufReader;
 import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.DamagedSnapshot;
@@ -98,10 +99,8 @@ public record Replay(EtcdTool tool, Path program, HttpEtcdClient client) {
     }
 
     private boolean hasApplied(Endpoint etcd, long entry) {
-        return client.metrics(etcd)
-                .handle((metrics, failure) -> failure == null && metrics.applied() >= entry)
-                .toCompletableFuture()
-                .join();
+        return Threads.await(
+                client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }
 
     private ReplayProof compare(Endpoint etcd, RecordedHash recorded) {

@@ -5,6 +5,7 @@ import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.maintenance.Comparer;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.os.Threads;
 import io.etcdaws.snapshot.Drill.Skipped;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,9 +58,6 @@ public record ScratchEtcd(HttpEtcdClient client) {
 
     /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */
     private boolean serves(Endpoint etcd) {
-        return client.metrics(etcd)
-                .handle((metrics, failure) -> failure == null && metrics.hasLeader())
-                .toCompletableFuture()
-                .join();
+        return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
     }
 }

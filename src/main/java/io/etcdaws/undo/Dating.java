@@ -1,7 +1,7 @@
 package io.etcdaws.undo;
 
 import io.etcdaws.changes.FetchedChanges;
-import io.etcdaws.os.Threads;
+import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.ChangeFile;
@@ -35,7 +35,8 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
                         + ". Find the revision with etcd-aws history, and use --revision"));
         ChangePortions changes = new ChangePortions(from.changes(), scratch);
         List<Snapshot> snapshots = from.snapshots();
-        for (Duration waited = Duration.ZERO; ; waited = waited.plus(PAUSE)) {
+        Retry retry = Retry.within(patience, PAUSE);
+        for (boolean first = true; ; first = false) {
             ChangePortions.Around around = changes.around(time);
             Optional<Known> known = lastKnown(time, around.before(), snapshots);
             if (around.after().isPresent()) {
@@ -47,7 +48,10 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
             if (known.filter(it -> it.revision() >= present).isPresent()) {
                 return present;
             }
-            if (waited.compareTo(patience) >= 0) {
+            if (first && !patience.isZero()) {
+                progress.accept("waiting until the latest changes are recorded");
+            }
+            if (!retry.pause()) {
                 throw unknown(
                         time,
                         known.isEmpty()
@@ -55,10 +59,6 @@ public record Dating(Optional<Backup> backup, Scratch scratch, Duration patience
                                 : "the latest changes are not recorded; etcd-aws doctor says why",
                         known);
             }
-            if (waited.isZero()) {
-                progress.accept("waiting until the latest changes are recorded");
-            }
-            Threads.sleep(PAUSE);
         }
     }
 
