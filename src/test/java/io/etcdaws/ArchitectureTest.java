@@ -49,6 +49,9 @@ class ArchitectureTest {
             entry(
                     "restore",
                     List.of("etcd", "peersfile", "datadir", "reconcile", "snapshot", "changes", "maintenance")),
+            entry(
+                    "jobs",
+                    List.of("aws", "etcd", "peersfile", "reconcile", "config", "maintenance", "snapshot", "changes")),
             entry("undo", List.of("etcd", "reconcile", "snapshot", "changes")),
             entry("management", List.of("etcd", "reconcile", "view")),
             entry("sandbox", List.of("os", "view")),

@@ -10,6 +10,7 @@ import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.membership.Rule;
 import java.io.File;
@@ -36,7 +37,7 @@ class DocumentationTest {
     @Test
     void explainsEveryMetric() throws IOException {
         // A metric without a value is not shown.
-        Metrics metrics = new Metrics(InstantSource.system(), "1");
+        Metrics metrics = new Metrics(InstantSource.system(), "1", new OpenConditions());
         Optional<SnapshotId> newest = Optional.of(new SnapshotId(Samples.CLUSTER, Samples.T0));
         metrics.agreement(
                 new Agreement(Agreement.Verdict.AGREES, Optional.empty(), Optional.of(Samples.T0), List.of()));

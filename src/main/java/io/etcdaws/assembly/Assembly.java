@@ -22,6 +22,7 @@ import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -31,43 +32,45 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Creates the actors of a run from the settings. */
-public record Assembly(Settings settings, MonotonicClock clock, Listeners listeners) {
+public record Assembly(
+        Settings settings,
+        MonotonicClock clock,
+        Function<ActorSystem<?>, HttpEtcdClient> client,
+        RoundListener rounds,
+        OpenConditions conditions,
+        Optional<LastSnapshots.Saver> lastSnapshots,
+        Supplier<Agreement> agreement,
+        CallListener awsCalls,
+        Consumer<Credentials> credentialsRead) {
     /** A command observes once, with new connections. On a busy machine, they take seconds. */
     private static final int PATIENCE_OF_COMMANDS = 4;
 
     /** Spreads the rounds of the nodes. */
     private static final double JITTER = 0.1;
 
-    /** Follows the work of a reconciler. */
-    interface Listeners {
-        /** Starts what listens to the rounds. It ends with the reconciler. */
-        RoundListener start(ActorContext<?> context, Settings settings, HttpEtcdClient client);
-
-        default Optional<LastSnapshots.Saver> snapshots(
-                ActorContext<?> context, Settings settings, HttpEtcdClient client) {
-            return Optional.empty();
-        }
-
-        default Agreement agreement() {
-            return Agreement.UNKNOWN;
-        }
-
-        default CallListener awsCalls() {
-            return CallListener.NONE;
-        }
-
-        default void credentialsRead(Credentials credentials) {}
-    }
-
+    /** For a run without jobs, metrics and status. */
     public static Assembly of(Settings settings, RoundListener rounds) {
-        return new Assembly(settings, SystemMonotonicClock.start(), (context, current, client) -> rounds);
+        return new Assembly(
+                settings,
+                SystemMonotonicClock.start(),
+                system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
+                rounds,
+                new OpenConditions(),
+                Optional.empty(),
+                () -> Agreement.UNKNOWN,
+                CallListener.NONE,
+                credentials -> {});
     }
 
     public Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
@@ -85,11 +88,11 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
     private Reconciler.Services services(ActorContext<Reconciler.Command> context, CompletionStage<RunResult> ended) {
         AwsSettings aws = settings.aws();
         EtcdSettings etcd = settings.etcd();
-        HttpEtcdClient etcdClient = new HttpEtcdClient(context.getSystem(), etcd, Credentials.none());
+        HttpEtcdClient etcdClient = client.apply(context.getSystem());
         int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
         PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
         ImdsClient metadata = ImdsClient.create(context.getSystem(), aws);
-        AwsGroupSource group = AwsGroupSource.create(context.getSystem(), aws, listeners.awsCalls());
+        AwsGroupSource group = AwsGroupSource.create(context.getSystem(), aws, awsCalls);
         // A reload starts another reconciler.
         ended.whenComplete((outcome, failure) -> group.close());
         return new Reconciler.Services(
@@ -108,18 +111,18 @@ public record Assembly(Settings settings, MonotonicClock clock, Listeners listen
                         "peers-file-writer",
                         PeersFileWriter.dispatcher()),
                 changeCommand(context),
-                listeners.snapshots(context, settings, etcdClient),
+                lastSnapshots,
                 new MachineFiles(settings, peersFile, current -> {
                     etcdClient.use(current);
-                    listeners.credentialsRead(current);
+                    credentialsRead.accept(current);
                 }),
-                listeners::agreement,
+                agreement,
                 etcd::endpoint,
                 context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()),
                 clock,
                 Assembly::jittered,
-                EarlierSnapshotsWarning.besides(
-                        listeners.start(context, settings, etcdClient), settings, context.getSystem()));
+                conditions,
+                EarlierSnapshotsWarning.besides(rounds, settings, context.getSystem()));
     }
 
     private Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand(ActorContext<?> context) {

@@ -2,6 +2,7 @@ package io.etcdaws.assembly;
 
 import io.etcdaws.config.Settings;
 import io.etcdaws.model.Observation;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +50,7 @@ final class EarlierSnapshotsWarning implements RoundListener {
         round.observation().filter(seen -> seen.tag().isEmpty()).ifPresent(seen -> {
             started = true;
             // Not on a dispatcher: the end of the actor system would wait for it.
-            Thread thread = new Thread(() -> look(seen), "earlier-snapshots");
-            thread.setDaemon(true);
-            thread.start();
+            Threads.start("earlier-snapshots", Executors.callable(() -> look(seen)));
         });
     }
 
@@ -61,7 +61,7 @@ final class EarlierSnapshotsWarning implements RoundListener {
                     .earlier(Optional.empty(), seen.tag(), Instant.now())
                     .ifPresent(earlier -> log.warn("this group is about to form an empty cluster: {}", earlier));
         } catch (IOException | RuntimeException e) {
-            // The keeper of the snapshots reports a store that fails, and looks again.
+            // The job for snapshots reports a store that fails, and looks again.
             log.debug("cannot look for earlier snapshots in {}", location, e);
         }
     }

@@ -31,17 +31,20 @@ import org.slf4j.LoggerFactory;
  * Keeps a reconciler running in periodic mode, and replaces it when the configuration changes. An invalid new
  * configuration is not used.
  */
-final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
+public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private static final Logger log = LoggerFactory.getLogger(PeriodicMode.class);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    sealed interface Command {}
+    /** For the last changes of the recording. A process that gets a signal waits a little longer than this. */
+    private static final Duration TIME_FOR_JOBS = Duration.ofMillis(2500);
 
-    record Reload() implements Command {}
+    public sealed interface Command {}
+
+    public record Reload() implements Command {}
 
     /** Stop as soon as no change is under way. */
-    record Stop() implements Command {}
+    public record Stop() implements Command {}
 
     private record Poll(Path file) implements Command {}
 
@@ -53,18 +56,22 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     private record RunEnded() implements Command {}
 
+    private record JobsEnded() implements Command {}
+
     /**
      * The collaborators.
      *
      * @param file the configuration file, if there is one
      * @param load throws {@link ConfigurationException}
-     * @param run creates the reconciler
+     * @param run configures the jobs and creates the reconciler. It is called in this actor
+     * @param stopJobs its result is complete when they have finished
      * @param problem receives the problem of an invalid configuration; empty when it is valid again
      */
-    record Parts(
+    public record Parts(
             Optional<Path> file,
             Supplier<Settings> load,
             BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> run,
+            Supplier<CompletionStage<?>> stopJobs,
             Consumer<Optional<String>> problem,
             Executor blocking) {}
 
@@ -74,6 +81,8 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private Optional<String> inForce;
     private Optional<String> seen;
     private boolean stopping;
+    private boolean runEnded;
+    private boolean jobsEnded;
     private CompletionStage<?> loading = CompletableFuture.completedFuture(null);
     private CompletableFuture<RunResult> outcome = new CompletableFuture<>();
     private ActorRef<Reconciler.Command> run;
@@ -90,7 +99,7 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     }
 
     /** The result is completed when periodic mode has ended. */
-    static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
+    public static Behavior<Command> create(Parts parts, Settings settings, CompletableFuture<RunResult> result) {
         return Behaviors.withTimers(timers -> {
             parts.file().ifPresent(file -> timers.startTimerWithFixedDelay(new Poll(file), POLL_INTERVAL));
             return Behaviors.setup(context -> new PeriodicMode(context, parts, settings, result));
@@ -107,12 +116,21 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 .onMessage(Refused.class, refused -> refuse(refused.message()))
                 .onMessage(Stop.class, this::onStop)
                 .onMessage(RunEnded.class, this::onRunEnded)
+                .onMessage(JobsEnded.class, this::onJobsEnded)
                 .build();
     }
 
     private ActorRef<Reconciler.Command> startReconciler() {
         outcome = new CompletableFuture<>();
-        var started = getContext().spawnAnonymous(parts.run().apply(settings, outcome));
+        Behavior<Reconciler.Command> reconciler;
+        try {
+            reconciler = parts.run().apply(settings, outcome);
+        } catch (RuntimeException e) {
+            // Reports the failure itself, not only that the system has stopped.
+            result.completeExceptionally(e);
+            throw e;
+        }
+        var started = getContext().spawnAnonymous(reconciler);
         getContext().watchWith(started, new RunEnded());
         return started;
     }
@@ -201,9 +219,22 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     }
 
     private Behavior<Command> onStop(Stop stop) {
-        stopping = true;
+        stopJobs();
         run.tell(new Reconciler.Finish());
         return this;
+    }
+
+    private void stopJobs() {
+        if (!stopping) {
+            stopping = true;
+            getContext().pipeToSelf(parts.stopJobs().get(), (done, failure) -> new JobsEnded());
+            getContext().scheduleOnce(TIME_FOR_JOBS, getContext().getSelf(), new JobsEnded());
+        }
+    }
+
+    private Behavior<Command> onJobsEnded(JobsEnded ended) {
+        jobsEnded = true;
+        return runEnded ? endAs(outcome) : this;
     }
 
     private Behavior<Command> onRunEnded(RunEnded ended) {
@@ -213,11 +244,12 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
             run = startReconciler();
             return this;
         }
-        endAs(outcome);
-        return Behaviors.stopped();
+        runEnded = true;
+        stopJobs();
+        return jobsEnded ? endAs(outcome) : this;
     }
 
-    private void endAs(CompletionStage<RunResult> ended) {
+    private Behavior<Command> endAs(CompletionStage<RunResult> ended) {
         ended.whenComplete((how, failure) -> {
             if (failure == null) {
                 result.complete(how);
@@ -225,5 +257,6 @@ final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 result.completeExceptionally(failure);
             }
         });
+        return Behaviors.stopped();
     }
 }

@@ -1,18 +1,15 @@
 package io.etcdaws.aws;
 
+import io.etcdaws.os.Threads;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -29,16 +26,10 @@ record AddressChooser(ActorSystem<?> system, Duration timeout) {
     private static final Duration HEAD_START = Duration.ofMillis(250);
 
     CompletionStage<InetAddress> choose(String name, int port) {
-        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        return CompletableFuture.supplyAsync(() -> resolve(name), blocking).thenCompose(all -> choose(all, port));
-    }
-
-    private static List<InetAddress> resolve(String name) {
-        try {
-            return List.of(InetAddress.getAllByName(name));
-        } catch (UnknownHostException e) {
-            throw new CompletionException(e);
-        }
+        // Not on a shared pool, where the lookups of a job could delay a round.
+        return Threads.start("name-lookup", () -> List.of(InetAddress.getAllByName(name)))
+                .result()
+                .thenCompose(all -> choose(all, port));
     }
 
     /** The preferred address if none accepts a connection, so that the real connection reports why. */

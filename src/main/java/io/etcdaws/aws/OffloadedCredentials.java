@@ -1,12 +1,11 @@
 package io.etcdaws.aws;
 
+import io.etcdaws.os.Threads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -15,18 +14,17 @@ import software.amazon.awssdk.identity.spi.IdentityProvider;
 import software.amazon.awssdk.identity.spi.ResolveIdentityRequest;
 import software.amazon.awssdk.profiles.ProfileFile;
 
-/** Finds credentials with the AWS SDK's default chain, on the dispatcher for blocking work. */
+/** Finds credentials with the AWS SDK's default chain, on a thread of its own. */
 final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdentity> {
     private static final String REASONS_START = ") : [";
 
-    private final Executor blocking;
     private final Duration timeout;
     private final PekkoSdkHttpClient sts;
     private final DefaultCredentialsProvider chain;
     private @Nullable CompletableFuture<AwsCredentialsIdentity> search;
 
     OffloadedCredentials(ActorSystem<?> system, AwsSettings settings) {
-        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+
         this.timeout = settings.callTimeout();
         this.sts = PekkoSdkHttpClient.create(system, timeout, settings.network());
         // By default, the chain reads the files once. An agent may write new credentials to them before the old ones
@@ -47,7 +45,7 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
         return AwsCredentialsIdentity.class;
     }
 
-    /** Simultaneous calls share one search. Otherwise they could block all threads, while STS needs one to look up its name. */
+    /** Simultaneous calls share one search. */
     @Override
     public synchronized CompletableFuture<AwsCredentialsIdentity> resolveIdentity(ResolveIdentityRequest request) {
         if (search == null || search.isDone()) {
@@ -57,11 +55,15 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
     }
 
     private CompletableFuture<AwsCredentialsIdentity> startSearch() {
-        return CompletableFuture.<AwsCredentialsIdentity>supplyAsync(
-                        () -> StsHttpService.using(sts, chain::resolveCredentials), blocking)
+        Threads.Task<AwsCredentialsIdentity> task =
+                Threads.start("credentials", () -> StsHttpService.using(sts, chain::resolveCredentials));
+        return task.result()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     Throwable cause = AwsFailure.causeOf(failure);
+                    if (cause instanceof TimeoutException) {
+                        task.cancel();
+                    }
                     String reason = cause instanceof TimeoutException
                             ? "the search took longer than " + timeout.toMillis() + " ms"
                             : reasons(String.valueOf(cause.getMessage()));

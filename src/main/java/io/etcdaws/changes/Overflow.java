@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Bytes that wait for an upload: in memory, and beyond that in a file without a name, on a disk that it never fills. */
-final class Overflow extends OutputStream {
+public final class Overflow extends OutputStream {
     private static final Logger log = LoggerFactory.getLogger(Overflow.class);
     private static final int PIECE_BYTES = 1024 * 1024;
 
@@ -22,8 +22,8 @@ final class Overflow extends OutputStream {
      * @param memoryBytes and one more key with its value
      * @param reserve the bytes that stay free on the disk, which may be etcd's
      */
-    record Limits(int memoryBytes, Path directory, long diskBytes, long reserve) {
-        static final Limits USUAL =
+    public record Limits(int memoryBytes, Path directory, long diskBytes, long reserve) {
+        public static final Limits USUAL =
                 new Limits(3 * PIECE_BYTES, Path.of("/var/tmp"), 256L * PIECE_BYTES, 1024L * PIECE_BYTES);
     }
 

@@ -25,7 +25,7 @@ final class SavedChanges {
 
     private final Snapshots snapshots;
     private final ChangeFiles files;
-    private final ExtraSnapshots extra;
+    private final SnapshotWishes extra;
     private final LossCheck losses;
 
     /** The last two files of the present recording: a rival may always save just after this node has looked. */
@@ -39,7 +39,7 @@ final class SavedChanges {
     private long bytesSinceSnapshot;
     private Optional<ChangeFile> lost = Optional.empty();
 
-    SavedChanges(Snapshots snapshots, ClusterId cluster, ExtraSnapshots extra) {
+    SavedChanges(Snapshots snapshots, ClusterId cluster, SnapshotWishes extra) {
         this.snapshots = snapshots;
         this.files = snapshots.changesOf(cluster);
         this.extra = extra;

@@ -48,7 +48,7 @@ public final class StoredHistory {
     }
 
     /** Makes the next update read all names, and so notice files that were deleted. */
-    StoredHistory withoutFiles() {
+    public StoredHistory withoutFiles() {
         return new StoredHistory(points, new RecordedRevisions());
     }
 

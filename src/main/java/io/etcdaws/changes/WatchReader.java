@@ -62,7 +62,7 @@ final class WatchReader implements Closeable {
 
     /** The watch begins one revision early: if that is where etcd has compacted, some versions leave out its deletions. */
     static WatchReader start(
-            ChangeSource member, ClusterId cluster, long after, Sightings sightings, Recorder.Parts parts)
+            ChangeSource member, ClusterId cluster, long after, Sightings sightings, ClusterRecorder.Parts parts)
             throws IOException {
         Watch watch = member.watch(cluster, after);
         try {

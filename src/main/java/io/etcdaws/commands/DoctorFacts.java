@@ -84,7 +84,8 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
                 backups.backups(),
                 backups.lastDrill(),
                 backups.earlier(),
-                backups.recording());
+                backups.recording(),
+                PeriodicStatus.fetch(settings).flatMap(PeriodicStatus::open));
     }
 
     /** The metrics of the etcd at an address; empty if it does not report them. */

@@ -1,7 +1,5 @@
 package io.etcdaws.commands;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonParseException;
 import io.etcdaws.changes.StoredHistory;
 import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.config.Settings;
@@ -12,25 +10,20 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.node.DirectHttp;
 import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.Restorable;
 import io.etcdaws.snapshot.Snapshots;
 import io.etcdaws.view.RecordingView;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /** Finds out for a command how far the backup of a cluster is behind, and what can be restored. */
 record RecordingFacts(Settings settings, ClusterAccess access, Observation seen) {
-    /** The part of {@code /status} that is needed here. */
-    private record NodeStatus(@Nullable RecordingView recording) {}
 
     /** Empty if the cluster has no recorded changes, and this node does not try to record any. */
     Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException {
@@ -38,7 +31,8 @@ record RecordingFacts(Settings settings, ClusterAccess access, Observation seen)
         boolean recordable = interval.isPresent()
                 && seen.ownEtcd() instanceof Serving own
                 && own.cluster().equals(cluster);
-        Optional<RecordingView> told = recordable ? askPeriodicMode() : Optional.empty();
+        Optional<RecordingView> told =
+                recordable ? PeriodicStatus.fetch(settings).map(PeriodicStatus::recording) : Optional.empty();
         // Before the listing, so that later changes do not count as missing.
         OptionalLong ofMember = recordable && told.isEmpty() ? revisionOfMember() : OptionalLong.empty();
         if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
@@ -56,24 +50,6 @@ record RecordingFacts(Settings settings, ClusterAccess access, Observation seen)
 
     private static RecorderState.Failure failure(RecordingView.Failure told) {
         return new RecorderState.Failure(told.reason(), Duration.ofSeconds(told.seconds()));
-    }
-
-    /** Only it knows since when a change has been waiting. */
-    private Optional<RecordingView> askPeriodicMode() {
-        try {
-            return settings.managementAddress()
-                    .flatMap(address -> DirectHttp.fetch(statusUrl(address)).join())
-                    .map(page -> new Gson().fromJson(page, NodeStatus.class))
-                    .map(NodeStatus::recording);
-        } catch (JsonParseException e) {
-            return Optional.empty(); // another program listens there
-        }
-    }
-
-    private static String statusUrl(InetSocketAddress address) {
-        String host = address.getHostString();
-        return "http://" + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
-                + address.getPort() + "/status";
     }
 
     private OptionalLong revisionOfMember() throws CredentialsException {

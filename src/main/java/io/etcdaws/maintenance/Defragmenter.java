@@ -44,7 +44,7 @@ public record Defragmenter(MaintenanceClient client, Function<Address, Endpoint>
         return smallest;
     }
 
-    CompletionStage<OptionalLong> quotaAt(Address address) {
+    public CompletionStage<OptionalLong> quotaAt(Address address) {
         return client.metrics(endpoints.apply(address))
                 .handle((metrics, failure) -> failure == null ? metrics.quota() : OptionalLong.empty());
     }

@@ -43,7 +43,7 @@ public record DiskSpace(MaintenanceClient client, OwnDisk disk) {
     }
 
     /** Makes or withdraws the report of this node's member, and deletes those of members that have gone. */
-    void report(Endpoint via, MemberId own, Optional<Condition> shortage, ClusterView view) {
+    public void report(Endpoint via, MemberId own, Optional<Condition> shortage, ClusterView view) {
         Set<MemberId> reported = reports(via);
         if (shortage.isPresent() && !reported.contains(own)) {
             EtcdException.await(client.put(via, REPORTS + own, shortage.get().message()));
@@ -60,7 +60,7 @@ public record DiskSpace(MaintenanceClient client, OwnDisk disk) {
      *
      * @param own the etcd on this node
      */
-    void deleteLeftovers(Observation seen, Endpoint own) throws IOException {
+    public void deleteLeftovers(Observation seen, Endpoint own) throws IOException {
         boolean usesDirectory = seen.ownEtcd() instanceof PeerState.Serving serving
                 && seen.dataDirectory()
                         .identity()

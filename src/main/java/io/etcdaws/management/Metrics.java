@@ -13,6 +13,7 @@ import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.OldNames;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Backups;
@@ -59,6 +60,7 @@ public final class Metrics implements RoundListener {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     private final InstantSource clock;
+    private final OpenConditions conditions;
     private final Counter rounds;
     private final Histogram roundDuration;
     private final Counter decisions;
@@ -68,7 +70,7 @@ public final class Metrics implements RoundListener {
 
     private volatile Instant convergedAt;
     private volatile Optional<Observation> seen = Optional.empty();
-    private volatile List<Condition> conditions = List.of();
+
     private volatile Optional<Backups> backups = Optional.empty();
     private volatile Optional<RecordingHealth> recording = Optional.empty();
     private volatile List<Expiry> certificates = List.of();
@@ -77,7 +79,8 @@ public final class Metrics implements RoundListener {
     private volatile boolean ready;
     private volatile boolean leads;
 
-    public Metrics(InstantSource clock, String version) {
+    public Metrics(InstantSource clock, String version, OpenConditions conditions) {
+        this.conditions = conditions;
         this.clock = clock;
         this.convergedAt = clock.instant();
         this.rounds = counter("rounds", "Finished rounds by result.", "result");
@@ -194,7 +197,6 @@ public final class Metrics implements RoundListener {
         }
         if (round.observation().isPresent()) {
             seen = round.observation();
-            conditions = round.conditions();
         }
     }
 
@@ -297,9 +299,10 @@ public final class Metrics implements RoundListener {
     }
 
     private int valueOf(String kind) {
-        Stream<Condition> found = Stream.concat(conditions.stream(), backups.flatMap(Backups::condition).stream());
-        found = Stream.concat(found, recording.flatMap(RecordingHealth::condition).stream());
-        return found.anyMatch(condition -> lowerCase(condition.kind()).equals(kind)) ? 1 : 0;
+        return conditions.all().stream()
+                        .anyMatch(condition -> lowerCase(condition.kind()).equals(kind))
+                ? 1
+                : 0;
     }
 
     private Map<String, Long> expiries() {

@@ -10,6 +10,7 @@ import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.InterventionAudit;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.OldNames;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Backups;
@@ -43,6 +44,7 @@ public final class Status implements RoundListener {
     private final Deque<Past> history = new ArrayDeque<>();
     private final Deque<Audit> changes = new ArrayDeque<>();
     private final Timeline timeline;
+    private final OpenConditions conditions;
     private Optional<Round> last = Optional.empty();
     private Optional<Round> observed = Optional.empty();
     private Optional<Backups> backups = Optional.empty();
@@ -55,12 +57,19 @@ public final class Status implements RoundListener {
     /** An answer for the page. */
     private record Shown(long after, String json) {}
 
-    public Status(MonotonicClock clock, String version, Role role) {
+    public Status(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
+        this.conditions = conditions;
         this.clock = clock;
         this.version = version;
         this.role = role;
         this.startedAt = clock.instant();
         this.timeline = new Timeline(clock.toWallClock(startedAt));
+        conditions.listen(this::conditionsChanged);
+    }
+
+    private synchronized void conditionsChanged(List<Condition> begun, List<Condition> ended) {
+        timeline.conditionsChanged(begun, ended, clock.toWallClock(clock.instant()));
+        shown = Optional.empty();
     }
 
     @Override
@@ -98,7 +107,7 @@ public final class Status implements RoundListener {
     /** Empty if no changes are recorded. */
     public synchronized void recording(Optional<RecordingHealth> known) {
         recording = known;
-        timeline.recording(known.flatMap(RecordingHealth::condition), clock.toWallClock(clock.instant()));
+
         shown = Optional.empty();
     }
 
@@ -117,15 +126,6 @@ public final class Status implements RoundListener {
         if (past.size() > MOST) {
             past.removeLast();
         }
-    }
-
-    /** Those of the last observation, and of the backups. */
-    private List<Condition> conditions() {
-        List<Condition> conditions =
-                new ArrayList<>(observed.map(Round::conditions).orElse(List.of()));
-        backups.flatMap(Backups::condition).ifPresent(conditions::add);
-        recording.flatMap(RecordingHealth::condition).ifPresent(conditions::add);
-        return conditions;
     }
 
     /** What the page shows, with the events after the one that has this id. */
@@ -147,7 +147,7 @@ public final class Status implements RoundListener {
     /** The worst first. */
     private List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        conditions().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
+        conditions.all().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
         observed.flatMap(Round::decision)
                 .filter(decision -> NodeView.needsHelp(decision, timeline.headline()))
                 .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.fix())));
@@ -189,7 +189,7 @@ public final class Status implements RoundListener {
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
         json.add(
                 "conditions",
-                Json.tree(conditions().stream().map(Status::condition).toList()));
+                Json.tree(conditions.all().stream().map(Status::condition).toList()));
         observed.flatMap(Round::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));

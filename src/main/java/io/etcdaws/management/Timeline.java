@@ -27,9 +27,7 @@ import java.util.stream.Stream;
 final class Timeline {
     private final Journal journal = new Journal();
     private Map<String, Card> cards = Map.of();
-    private List<Condition> conditions = List.of();
-    private List<Condition> ofBackups = List.of();
-    private Optional<Condition> ofRecording = Optional.empty();
+
     private Optional<SnapshotId> snapshot = Optional.empty();
     private String decision = "";
     private Headline headline = new Headline(Severity.BUSY, "Not known yet");
@@ -64,8 +62,6 @@ final class Timeline {
         if (round.decision().isEmpty() && round.failed()) {
             followDecision(round.result(), round.result(), "", List.of("this round ended without a decision"), now);
         }
-        followConditions(conditions, round.conditions(), now);
-        conditions = round.conditions();
     }
 
     private void observed(Observation seen, Instant now) {
@@ -145,27 +141,15 @@ final class Timeline {
         }
     }
 
-    private void followConditions(List<Condition> before, List<Condition> found, Instant now) {
-        found.stream()
-                .filter(it -> !before.contains(it))
-                .forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
-        before.stream()
-                .filter(it -> !found.contains(it))
-                .forEach(it ->
-                        journal.add(now, Topic.ALERT, "resolved: " + it.message(), "this round no longer found it"));
+    void conditionsChanged(List<Condition> begun, List<Condition> ended, Instant now) {
+        begun.forEach(it -> journal.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
+        ended.forEach(
+                it -> journal.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));
     }
 
     void onChangeTried(Audit audit) {
         String text = audit.change() + ": " + audit.outcome().detail();
         journal.add(audit.at(), Topic.ETCD, text, audit.reason().rule().toString(), evidence(audit.reason()));
-    }
-
-    /** Follows the kind, because the reason may differ in every attempt. */
-    void recording(Optional<Condition> found, Instant now) {
-        if (!found.map(Condition::kind).equals(ofRecording.map(Condition::kind))) {
-            followConditions(ofRecording.stream().toList(), found.stream().toList(), now);
-            ofRecording = found;
-        }
     }
 
     void intervened(InterventionAudit audit) {
@@ -180,8 +164,5 @@ final class Timeline {
             String location = known.location().orElse("");
             journal.add(now, Topic.BACKUP, "newest snapshot: " + snapshot.get(), "saved in " + location);
         }
-        List<Condition> found = known.condition().stream().toList();
-        followConditions(ofBackups, found, now);
-        ofBackups = found;
     }
 }

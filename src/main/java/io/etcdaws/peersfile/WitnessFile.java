@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Keeps the witnesses of this node's member beside the peers file, as one line: {@code CLUSTER MEMBER VOTER,VOTER}. */
-public final class WitnessFile {
+public final class WitnessFile implements WitnessStore {
     private final Path path;
 
     public WitnessFile(Path peersFile) {
         this.path = StartLock.beside(peersFile, ".witnesses");
     }
 
-    /** Empty if there is no file, or it cannot be read. */
+    @Override
     public Optional<Witnesses> read() {
         try {
             String[] words =
@@ -37,6 +37,7 @@ public final class WitnessFile {
         }
     }
 
+    @Override
     public void write(Witnesses witnesses) throws IOException {
         String voters =
                 witnesses.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));

@@ -1,7 +1,6 @@
 package io.etcdaws.reconcile;
 
 import io.etcdaws.model.Address;
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +36,7 @@ final class Narrator {
     private final Duration reminder;
 
     private Set<String> seenBefore = Set.of();
-    private List<Condition> conditionsBefore = List.of();
+
     private final LastLogged decision = new LastLogged();
     private final LastLogged obstacle = new LastLogged();
 
@@ -107,18 +105,6 @@ final class Narrator {
         if (obstacle.isDue(why, now)) {
             log.info("{}", why);
         }
-    }
-
-    /** Logs what needs attention, once when it starts and once when it is resolved. */
-    void logConditions(List<Condition> conditions) {
-        conditions.stream()
-                .filter(condition -> !conditionsBefore.contains(condition))
-                .forEach(condition -> log.warn(
-                        "{} (condition {})", condition, condition.kind().name().toLowerCase(Locale.ROOT)));
-        conditionsBefore.stream()
-                .filter(condition -> !conditions.contains(condition))
-                .forEach(condition -> log.info("resolved: {}", condition.message()));
-        conditionsBefore = conditions;
     }
 
     /** Logs why a round failed, if that is new or was not logged for a while. */

@@ -141,6 +141,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             Executor blocking,
             MonotonicClock clock,
             UnaryOperator<Duration> jitter,
+            OpenConditions conditions,
             RoundListener listener) {}
 
     private final Run run;

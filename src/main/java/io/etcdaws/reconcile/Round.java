@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A finished round.
@@ -35,13 +34,6 @@ public record Round(
         Duration nextIn) {
     public Round {
         conditions = List.copyOf(conditions);
-    }
-
-    /** The same with conditions that were found beside the rounds. */
-    public Round with(List<Condition> more) {
-        List<Condition> all = Stream.concat(conditions.stream(), more.stream()).toList();
-        return new Round(
-                number, startedAt, took, observation, decision, all, result, failed, settled, converged, nextIn);
     }
 
     public Instant endedAt() {

@@ -1,14 +1,9 @@
 package io.etcdaws.reconcile;
 
-import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Is notified of rounds, on the reconciler's thread. Must not block or fail. */
 @FunctionalInterface
@@ -27,23 +22,8 @@ public interface RoundListener {
         return round -> round.observation().ifPresent(observer);
     }
 
-    /** Gives the latest observation after each round, also after one that failed because AWS did not answer. */
-    static RoundListener ofLatestObservation(Consumer<Observation> observer) {
-        AtomicReference<Optional<Observation>> latest = new AtomicReference<>(Optional.empty());
-        return round -> latest.updateAndGet(known -> round.observation().or(() -> known))
-                .ifPresent(observer);
-    }
-
-    /** Passes on everything, and adds these conditions to each round. */
-    default RoundListener withConditions(Supplier<List<Condition>> more) {
-        return all(List.of(this), round -> round.with(more.get()));
-    }
-
     static RoundListener all(List<RoundListener> listeners) {
-        return all(listeners, UnaryOperator.identity());
-    }
 
-    private static RoundListener all(List<RoundListener> listeners, UnaryOperator<Round> change) {
         List<RoundListener> each = List.copyOf(listeners);
         return new RoundListener() {
             @Override
@@ -53,7 +33,7 @@ public interface RoundListener {
 
             @Override
             public void ended(Round round) {
-                each.forEach(listener -> listener.ended(change.apply(round)));
+                each.forEach(listener -> listener.ended(round));
             }
 
             @Override

@@ -67,7 +67,7 @@ final class Rounds {
         urgent = false;
         conditions = new ArrayList<>(Conditions.of(seen, run.policy()));
         run.situation().files.flatMap(LocalFiles.Contents::expiring).ifPresent(conditions::add);
-        run.narrator().logConditions(conditions);
+        run.services().conditions().set(OpenConditions.OF_ROUNDS, conditions);
     }
 
     long number() {

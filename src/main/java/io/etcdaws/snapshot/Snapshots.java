@@ -165,7 +165,7 @@ public final class Snapshots {
         return newest(unmarked(), now);
     }
 
-    Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
+    public Optional<SnapshotId> newest(Stream<SnapshotId> ids, Instant now) {
         return ids.filter(id -> !id.at().isAfter(now)
                         && readable(id).filter(it -> !it.isSuspect()).isPresent())
                 .findFirst();
@@ -188,7 +188,7 @@ public final class Snapshots {
      *
      * @param agreedAt by the store's clock
      */
-    List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
+    public List<SnapshotId> markSuspect(Identity differing, Optional<Instant> agreedAt) throws IOException {
         List<Snapshot> own = catalog().readable().stream()
                 .filter(it -> it.id().cluster().equals(differing.cluster()))
                 .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
@@ -401,7 +401,10 @@ public final class Snapshots {
             throw e; // That says nothing about the snapshot.
         } catch (IOException | RuntimeException e) {
             try {
-                note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
+                // A drill that was cancelled says nothing about the snapshot.
+                if (!Thread.currentThread().isInterrupted()) {
+                    note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
+                }
             } catch (IOException unnoted) {
                 e.addSuppressed(unnoted);
             }

@@ -84,7 +84,8 @@ final class PeriodicModeTest {
     private ActorRef<PeriodicMode.Command> spawn(
             BiFunction<Settings, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> reconciler) {
         var reloaded = List.of(every(20), every(40)).iterator();
-        var parts = new PeriodicMode.Parts(Optional.empty(), reloaded::next, reconciler, problem -> {}, loads::add);
+        var parts = new PeriodicMode.Parts(
+                Optional.empty(), reloaded::next, reconciler, CompletableFuture::allOf, problem -> {}, loads::add);
         return testKit.spawn(PeriodicMode.create(parts, every(30), result));
     }
 

@@ -18,6 +18,7 @@ import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.reconcile.Audit;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.released.JsonShape;
 import io.etcdaws.released.Specimens;
@@ -61,8 +62,10 @@ public final class PresentJson {
         List<Audit> audits = Specimens.of(Audit.class);
         Backups backups = Specimens.of(Backups.class).get(0);
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
+            OpenConditions conditions = new OpenConditions();
+            conditions.set("rounds", rounds.get(i % rounds.size()).conditions());
             Status status = new Status(
-                    new HandClock(), Specimens.TEXT, List.of(Role.values()).get(i % Role.values().length));
+                    new HandClock(), Specimens.TEXT, List.of(Role.values()).get(i % Role.values().length), conditions);
             status.ended(rounds.get(i % rounds.size()));
             status.onChangeTried(audits.get(i % audits.size()));
             status.backups(backups);

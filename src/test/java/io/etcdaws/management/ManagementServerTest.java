@@ -18,6 +18,7 @@ import io.etcdaws.RawHttp.Response;
 import io.etcdaws.management.ManagementServer.Pages;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.reconcile.OpenConditions;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,8 +37,8 @@ class ManagementServerTest {
     private final Liveness liveness = new Liveness(this::now, Duration.ofMinutes(5));
     private volatile PeerState etcd = serving(1);
     private final Readiness readiness = Readiness.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
-    private final Metrics metrics = new Metrics(this::now, "1.2.3");
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER);
+    private final Metrics metrics = new Metrics(this::now, "1.2.3", new OpenConditions());
+    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, new OpenConditions());
     private final ManagementServer server = start(ANY_PORT);
     private final RawHttp http = new RawHttp(server.address());
     private volatile boolean broken;

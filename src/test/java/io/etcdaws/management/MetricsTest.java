@@ -23,6 +23,9 @@ import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.reconcile.OpenConditions;
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.membership.Decision.Until;
 import io.etcdaws.rules.membership.Decision.Wait;
 import io.etcdaws.rules.membership.Rule;
@@ -38,11 +41,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MetricsTest {
     private final HandClock clock = new HandClock();
-    private final Metrics metrics = new Metrics(clock, "1.2.3");
+    private final OpenConditions conditions = new OpenConditions();
+    private final Metrics metrics = new Metrics(clock, "1.2.3", conditions);
 
     @Test
     void showsHowFarTheBackupIsBehindAndItsLastSpan() {
-        metrics.recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
+        recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
 
         Map<String, Double> samples = scrape();
         assertEquals(100, samples.get("etcd_aws_recording_behind_seconds"));
@@ -69,8 +73,8 @@ class MetricsTest {
 
     @Test
     void countsRoundsByResultAndDecisionsByRule() {
-        metrics.ended(converged(healthy()));
-        metrics.ended(refused(healthy()));
+        ended(converged(healthy()));
+        ended(refused(healthy()));
         metrics.ended(round(healthy(), new Wait("a while", Until.TIME_PASSES, "", reason(Rule.JOIN_CLUSTER))));
         metrics.ended(failed(4));
         metrics.ended(failed(5));
@@ -88,7 +92,7 @@ class MetricsTest {
 
     @Test
     void countsMembersAndPeersAsTheLastObservationSawThem() {
-        metrics.ended(converged(healthy()));
+        ended(converged(healthy()));
         Map<String, Double> samples = scrape();
         assertEquals(2, samples.get("etcd_aws_members{role=\"voter\",state=\"healthy\"}"));
         assertEquals(1, samples.get("etcd_aws_members{role=\"voter\",state=\"unhealthy\"}"));
@@ -103,10 +107,10 @@ class MetricsTest {
     @Test
     void dropsStaleSeries() {
         metrics.certificates(List.of(new Expiry("/etc/old.pem", Instant.ofEpochSecond(7))));
-        metrics.ended(converged(healthy(), ONE_ZONE, ONE_ZONE));
+        ended(converged(healthy(), ONE_ZONE, ONE_ZONE));
         assertEquals(1, scrape().get("etcd_aws_condition{kind=\"few_zones\"}"));
         Observation alone = withPeers(new PeerState.NotServing());
-        metrics.ended(refused(alone));
+        ended(refused(alone));
         metrics.certificates(List.of());
         Map<String, Double> samples = scrape();
         assertEquals(0, samples.get("etcd_aws_condition{kind=\"few_zones\"}"));
@@ -131,7 +135,7 @@ class MetricsTest {
     void theTimeSinceConvergedIsThatOfTheScrape() {
         clock.forward(Duration.ofSeconds(10));
         assertEquals(10, scrape().get("etcd_aws_since_converged_seconds"));
-        metrics.ended(converged(healthy()));
+        ended(converged(healthy()));
         metrics.ended(failed(2));
         clock.forward(Duration.ofSeconds(5));
         assertEquals(13, scrape().get("etcd_aws_since_converged_seconds"));
@@ -152,7 +156,7 @@ class MetricsTest {
 
     @Test
     void hasTheOldLabelsInMetricsOfTheirOwnSoThatNothingCountsTwice() {
-        metrics.ended(converged(healthy(), new Condition(Condition.Kind.TAG_DIFFERS, "another one", "correct it")));
+        ended(converged(healthy(), new Condition(Condition.Kind.TAG_DIFFERS, "another one", "correct it")));
         Map<String, Double> samples = scrape();
         assertEquals(1, samples.get("etcd_aws_old_decisions_total{rule=\"7h\"}"));
         assertEquals(1, samples.get("etcd_aws_old_condition{kind=\"mark_differs\"}"));
@@ -189,5 +193,17 @@ class MetricsTest {
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split(" (?=[^ ]+$)"))
                 .collect(Collectors.toMap(sample -> sample[0], sample -> Double.valueOf(sample[1])));
+    }
+
+    private void ended(Round round) {
+        metrics.ended(round);
+        conditions.set("rounds", round.conditions());
+    }
+
+    private void recording(Optional<RecordingHealth> health) {
+        metrics.recording(health);
+        conditions.set(
+                "restorable",
+                health.flatMap(RecordingHealth::condition).stream().toList());
     }
 }

@@ -16,10 +16,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.etcd.ChangeOutcome.Changed;
+import io.etcdaws.model.Condition;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.reconcile.OpenConditions;
+import io.etcdaws.reconcile.Round;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
@@ -36,14 +39,15 @@ import org.junit.jupiter.api.Test;
 
 class NodeViewTest {
     private final HandClock clock = new HandClock();
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER);
+    private final OpenConditions conditions = new OpenConditions();
+    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, conditions);
 
     @Test
     void saysHowTheClusterIsAndSinceWhen() {
         assertEquals("Not known yet", view().headline().text());
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         clock.forward(Duration.ofMinutes(1));
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         assertEquals(
                 "Degraded: 2 of 3 voters healthy, none can fail",
                 view().headline().text());
@@ -52,7 +56,7 @@ class NodeViewTest {
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
-        status.ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
+        ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
         assertTrue(view().problems().get(1).fix().contains("--instance-id i-0000000c"), view()::toString);
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));
@@ -69,20 +73,21 @@ class NodeViewTest {
     void saysHowToBringBackAClusterThatIsGone() {
         PeerState absent = new PeerState.NotServing();
         Observation nobody = withPeers(absent, absent, absent);
-        status.ended(refused(nobody));
+        ended(refused(nobody));
         assertEquals(new Headline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
                 new Problem("so it is", "start the others"), view().problems().get(0));
 
-        status.ended(refused(withPeers()));
+        ended(refused(withPeers()));
         assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
     }
 
     @Test
     void theTimelineReportsWhenBackupsFailAndWhenTheyWorkAgain() {
-        status.backups(Backups.NOT_CONFIGURED);
-        status.backups(Backups.NOT_CONFIGURED);
-        status.backups(new Backups(Optional.of("s3://backups"), Optional.empty(), Optional.empty()));
+        List<Condition> none = Backups.NOT_CONFIGURED.condition().stream().toList();
+        conditions.set("snapshot", none);
+        conditions.set("snapshot", none);
+        conditions.set("snapshot", List.of());
         String problem = Backups.NOT_CONFIGURED.condition().orElseThrow().message();
         assertEquals(
                 List.of(problem, "resolved: " + problem),
@@ -92,7 +97,7 @@ class NodeViewTest {
     @Test
     void doesNotTakeANodeThatItCannotAskForADeadOne() {
         PeerState rejected = new PeerState.Rejected("its client port is closed");
-        status.ended(converged(withPeers(serving(1), rejected, rejected)));
+        ended(converged(withPeers(serving(1), rejected, rejected)));
         assertEquals(
                 new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
                 view().headline());
@@ -101,16 +106,16 @@ class NodeViewTest {
 
     @Test
     void doesNotSayHowTheClusterIsWhileNoCheckSucceeds() {
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         status.ended(failed(2));
         assertEquals("Unknown: the last round failed", view().headline().text());
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         assertEquals(Samples.T0.toEpochMilli(), view().since());
     }
 
     @Test
     void showsEachInstanceAndEachMemberWithoutOne() {
-        status.ended(converged(inLifecycle("Terminating:Wait")));
+        ended(converged(inLifecycle("Terminating:Wait")));
         status.certificates(address -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
         List<Card> cards = view().cards();
         assertEquals(
@@ -133,14 +138,14 @@ class NodeViewTest {
 
     @Test
     void theTimelineReportsEachChangeOnceWithItsRuleAndEvidence() {
-        status.ended(converged(healthy()));
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
+        ended(converged(healthy()));
         long known = view().events().size();
         assertEquals(2, known, "the headline and the decision");
 
         status.onChangeTried(audit(new Changed(List.of(), "it is removed")));
-        status.ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
-        status.ended(refused(healthy()));
+        ended(refused(inLifecycle("Terminating:Wait"), ONE_ZONE));
+        ended(refused(healthy()));
 
         List<Event> events = status.view(known).events();
         assertEquals(
@@ -164,5 +169,10 @@ class NodeViewTest {
 
     private View view() {
         return status.view(0);
+    }
+
+    private void ended(Round round) {
+        status.ended(round);
+        conditions.set("rounds", round.conditions());
     }
 }

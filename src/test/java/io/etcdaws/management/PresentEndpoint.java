@@ -9,6 +9,7 @@ import io.etcdaws.etcd.Credentials.Expiry;
 import io.etcdaws.management.ManagementServer.Pages;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.Audit;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.released.JsonShape;
 import io.etcdaws.released.Literals;
@@ -36,7 +37,10 @@ public final class PresentEndpoint {
         Readiness readiness = Readiness.ofMember(clock, limit, self -> completedFuture(SampleRounds.serving(1)));
         readiness.ended(SampleRounds.converged(SampleRounds.healthy()));
         Pages pages = new Pages(
-                new Liveness(clock, limit), readiness, new Metrics(clock, "1"), new Status(clock, "1", Role.MEMBER));
+                new Liveness(clock, limit),
+                readiness,
+                new Metrics(clock, "1", new OpenConditions()),
+                new Status(clock, "1", Role.MEMBER, new OpenConditions()));
         ActorTestKit kit = ActorTestKit.create();
         try {
             ManagementServer server = ManagementServer.start(
@@ -74,7 +78,7 @@ public final class PresentEndpoint {
     }
 
     public static List<String> metrics() {
-        Metrics metrics = new Metrics(new HandClock(), Specimens.TEXT);
+        Metrics metrics = new Metrics(new HandClock(), Specimens.TEXT, new OpenConditions());
         Specimens.of(Round.class).forEach(metrics::ended);
         Specimens.of(Audit.class).forEach(metrics::onChangeTried);
         Specimens.of(Backups.class).forEach(metrics::backups);

@@ -27,6 +27,9 @@ import io.etcdaws.model.Notice;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.Transition;
+import io.etcdaws.reconcile.OpenConditions;
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Decision.HoldLifecycle;
 import io.etcdaws.rules.membership.Decision.WaitForOtherNode;
@@ -38,7 +41,8 @@ import org.junit.jupiter.api.Test;
 
 class StatusTest {
     private final HandClock clock = new HandClock();
-    private final Status status = new Status(clock, "1.2.3", Role.MEMBER);
+    private final OpenConditions conditions = new OpenConditions();
+    private final Status status = new Status(clock, "1.2.3", Role.MEMBER, conditions);
 
     @Test
     void isThereBeforeTheFirstRound() {
@@ -52,8 +56,8 @@ class StatusTest {
 
     @Test
     void showsTheRestorableSpansAndARecordingThatIsBehind() {
-        status.recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
-        status.recording(Optional.of(Samples.recording(Duration.ofSeconds(102))));
+        recording(Optional.of(Samples.recording(Duration.ofSeconds(100))));
+        recording(Optional.of(Samples.recording(Duration.ofSeconds(102))));
         assertEquals("102", at("recording.behindSeconds"));
         assertEquals("90", at("recording.spans.1.firstRevision"));
         assertEquals("recording-behind", at("conditions.0.kind"));
@@ -63,14 +67,14 @@ class StatusTest {
                         .filter(it -> it.text().contains("behind"))
                         .count());
 
-        status.recording(Optional.empty());
+        recording(Optional.empty());
         assertEquals("", at("recording"));
         assertEquals(List.of(), status.view(0).problems());
     }
 
     @Test
     void reportsTheDecisionInFullWithItsFix() {
-        status.ended(refused(healthy(), ONE_ZONE));
+        ended(refused(healthy(), ONE_ZONE));
         assertEquals("refuse", at("decision.kind"));
         assertEquals("wait-for-quorum", at("decision.rule"));
         assertEquals("so it is", at("decision.why"));
@@ -85,7 +89,7 @@ class StatusTest {
 
     @Test
     void keepsTheLastObservationIfARoundHasNone() {
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         status.ended(failed(2));
         assertEquals("no-change-needed", at("decision.rule"));
         assertEquals("i-0000000a", at("observation.instance"));
@@ -94,7 +98,7 @@ class StatusTest {
 
     @Test
     void reportsTimesByTheMachinesClockAsItIsSetWhenAsked() {
-        status.ended(converged(healthy()));
+        ended(converged(healthy()));
         clock.setMachine(Duration.ofDays(365));
         for (String place : List.of("startedAt", "observation.at", "round.startedAt", "history.0.startedAt")) {
             assertEquals("2027-01-01T12:00:00Z", at(place), place);
@@ -103,7 +107,7 @@ class StatusTest {
 
     @Test
     void reportsANoticeAndARefusedConfiguration() {
-        status.ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon")));
+        ended(converged(withNotice(Notice.Kind.INTERRUPTED, "EC2 stops it at noon")));
         status.problem(Optional.of("etcd.client-port is 0"));
         assertEquals("interrupted", at("notice.kind"));
         assertEquals("etcd.client-port is 0", at("configurationProblem"));
@@ -144,7 +148,7 @@ class StatusTest {
 
     @Test
     void hasTheOldNamesBesideTheNewOnes() {
-        status.ended(refused(healthy(), new Condition(Condition.Kind.TAG_REFUSED, "denied", "allow it"), ONE_ZONE));
+        ended(refused(healthy(), new Condition(Condition.Kind.TAG_REFUSED, "denied", "allow it"), ONE_ZONE));
         status.onChangeTried(audit(new Changed(List.of(), "made")));
 
         assertEquals("start the others", at("decision.wayOut"));
@@ -190,5 +194,17 @@ class StatusTest {
             }
         }
         return found.isJsonNull() ? "" : found.isJsonPrimitive() ? found.getAsString() : found.toString();
+    }
+
+    private void ended(Round round) {
+        status.ended(round);
+        conditions.set("rounds", round.conditions());
+    }
+
+    private void recording(Optional<RecordingHealth> health) {
+        status.recording(health);
+        conditions.set(
+                "restorable",
+                health.flatMap(RecordingHealth::condition).stream().toList());
     }
 }

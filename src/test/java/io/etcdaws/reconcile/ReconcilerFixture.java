@@ -154,6 +154,7 @@ abstract class ReconcilerFixture {
                 disk,
                 clock,
                 pause -> pause,
+                new OpenConditions(),
                 listener);
         runs.add(OneThread.KIT.spawn(Reconciler.create(services, policy, settings, new CompletableFuture<>() {
             @Override

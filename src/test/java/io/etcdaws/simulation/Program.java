@@ -19,6 +19,7 @@ import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.ReconcileSettings;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
@@ -142,6 +143,7 @@ final class Program {
                 Runnable::run,
                 clock,
                 this::jittered,
+                new OpenConditions(),
                 new Listener());
     }
 

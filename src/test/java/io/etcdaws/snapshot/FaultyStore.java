@@ -20,7 +20,7 @@ public final class FaultyStore implements SnapshotStore {
     public Supplier<Instant> clock = Instant::now;
     public Step create = name -> {};
     public int listings;
-    Step delete = name -> {};
+    public Step delete = name -> {};
     private final SnapshotStore files;
 
     public FaultyStore(Path directory) {

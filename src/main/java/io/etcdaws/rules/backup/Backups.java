@@ -48,7 +48,7 @@ public record Backups(Optional<String> location, Optional<SnapshotId> newest, Op
         return new Backups(Optional.of(location), newest, condition);
     }
 
-    private static Condition drillFailed(String why) {
+    public static Condition drillFailed(String why) {
         return new Condition(
                 Kind.DRILL_FAILED,
                 "a snapshot could not be restored in a drill: " + why,

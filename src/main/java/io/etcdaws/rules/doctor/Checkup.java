@@ -51,6 +51,7 @@ public final class Checkup {
      * @param lastDrill when a snapshot was last restored in a drill
      * @param earlier snapshots with data that the cluster lacks
      * @param recording empty if no changes are recorded, or if that is not known
+     * @param open the conditions of periodic mode; empty if it does not answer
      */
     public record Facts(
             Instant now,
@@ -65,7 +66,8 @@ public final class Checkup {
             Backups backups,
             Optional<Instant> lastDrill,
             Optional<EarlierSnapshots> earlier,
-            Optional<RecordingHealth> recording) {}
+            Optional<RecordingHealth> recording,
+            Optional<List<Condition>> open) {}
 
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
@@ -83,6 +85,10 @@ public final class Checkup {
         this.conditions = new ArrayList<>(Conditions.of(seen, policy));
         facts.backups().condition().ifPresent(conditions::add);
         facts.recording().flatMap(RecordingHealth::condition).ifPresent(conditions::add);
+        // The other kinds are checked anew, because the operator may just have fixed them.
+        facts.open().orElse(List.of()).stream()
+                .filter(it -> Set.of("jobs", "disk").contains(it.kind().check()))
+                .forEach(conditions::add);
     }
 
     /** All checks, at least one line for each. */
@@ -94,6 +100,7 @@ public final class Checkup {
         checkup.checkData();
         checkup.checkDatabase();
         checkup.checkBackups();
+        facts.open().ifPresent(any -> checkup.end("jobs", "none has failed or stalled"));
         return checkup.checks;
     }
 
@@ -104,28 +111,11 @@ public final class Checkup {
     /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
     private void end(String name, String finding) {
         conditions.stream()
-                .filter(condition -> checkOf(condition.kind()).equals(name))
+                .filter(condition -> condition.kind().check().equals(name))
                 .forEach(condition -> fail(name, condition.message(), condition.fix()));
         if (checks.stream().noneMatch(check -> check.name().equals(name))) {
             checks.add(new Check(name, finding, Optional.empty()));
         }
-    }
-
-    private static String checkOf(Condition.Kind kind) {
-        return switch (kind) {
-            case FEW_ZONES, ZONE_HOLDS_QUORUM, EVEN_VOTERS, OUTSIDE_GROUP, FOREIGN_MEMBER -> "group";
-            case TAG_DIFFERS, TAG_REFUSED -> "tag";
-            case BAD_DATA -> "data";
-            case NO_QUORUM, ETCD_HANGS, ETCD_EXITS, SEVERAL_CLUSTERS, MOVED_WITHOUT_QUORUM, VOID_BOOTSTRAP -> "cluster";
-            case VERSION_SKEW -> "versions";
-            case NO_SPACE, CORRUPT -> "database";
-            case DISK_NEARLY_FULL -> "disk";
-            case DATA_DIFFERS -> DataComparison.NAME;
-            case NO_BACKUPS, BACKUPS_FAILING -> "snapshots";
-            case RECORDING_BEHIND, RECORDING_GAP -> "changes";
-            case DRILL_FAILED -> "restore drill";
-            case CERTIFICATE_EXPIRES -> "certificates";
-        };
     }
 
     private void checkAws() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.model.Condition;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.SnapshotId;
@@ -46,6 +47,7 @@ class CheckupTest {
     private Optional<String> failedDrill = Optional.empty();
     private Map<MemberId, Set<MemberId>> connections = Map.of();
     private Optional<EarlierSnapshots> earlier = Optional.empty();
+    private Optional<List<Condition>> open = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
 
@@ -73,7 +75,8 @@ class CheckupTest {
                 Backups.after(NOW, Duration.ofMinutes(30), "s3://backups", newest, problem, failedDrill),
                 Optional.of(lastDrill),
                 earlier,
-                recording);
+                recording,
+                open);
         return Checkup.of(scene.observation(), scene.policy(), facts).stream()
                 .filter(check -> !check.holds())
                 .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
@@ -86,6 +89,14 @@ class CheckupTest {
 
     private static String firstWords(String fix) {
         return Stream.of(fix.split(" ")).limit(4).collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void showsTheJobsOfPeriodicModeButNotWhatItChecksAnew() {
+        open = Optional.of(List.of(
+                new Condition(Condition.Kind.JOB_STALLED, "it hangs", "restart it"),
+                new Condition(Condition.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
+        assertFails(scene(), "jobs: restart it");
     }
 
     @Test

@@ -29,11 +29,6 @@ class DefragmentationScheduleTest {
     }
 
     @Test
-    void waitsAfterAFailureAlsoUnderTheAlarm() {
-        assertFalse(checked.afterFailure(noSpace).wantsStep(noSpace));
-    }
-
-    @Test
     void underTheAlarmOneMemberTriesOncePerIntervalAlthoughNothingSeemsFree() {
         assertInstanceOf(
                 MaintenanceStep.Defragment.class, due.plan(noSpace, QUOTA).apply(noSpace));

@@ -1,13 +1,15 @@
-package io.etcdaws.changes;
+package io.etcdaws.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.changes.RecordingCluster.Program;
+import io.etcdaws.changes.Overflow;
 import io.etcdaws.etcd.FakeChangeSource;
+import io.etcdaws.jobs.RecordingCluster.Program;
 import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Condition;
 import io.etcdaws.rules.backup.ChangeFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,20 +19,24 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RecorderStepsTest {
+class RecordJobTest {
     private final RecordingCluster cluster;
     private final FakeChangeSource etcd;
     private final Path directory;
 
-    RecorderStepsTest(@TempDir Path directory) throws IOException {
+    RecordJobTest(@TempDir Path directory) throws IOException {
         cluster = new RecordingCluster(directory);
         etcd = cluster.etcd;
         this.directory = directory;
@@ -169,9 +175,12 @@ class RecorderStepsTest {
         long last = cluster.busy(120);
         assertEquals("the bucket is down", program.state.failure().orElseThrow().reason());
         assertTrue(program.state.behind().toSeconds() > 110, program.state::toString);
+        assertEquals(List.of(Condition.Kind.JOB_FAILED), program.jobs.kinds());
+
         etcd.compact();
         allowUploads();
         cluster.idle(6);
+        assertEquals(List.of(), program.jobs.kinds());
 
         assertEquals(last, cluster.restorableFrom(1));
         assertEquals(Optional.empty(), program.state.failure());
@@ -394,6 +403,42 @@ class RecorderStepsTest {
 
         program.stop();
 
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
+    @Timeout(60)
+    void readsTheWatchAndTakesRoundsWhileTheStoreHangsAndSavesAllWhenItStops() throws Exception {
+        Program program = cluster.start("a");
+        cluster.run(Duration.ofMillis(100), 1);
+        CountDownLatch hangs = new CountDownLatch(1);
+        CompletableFuture<Boolean> isBack = new CompletableFuture<>();
+        cluster.store.create = name -> {
+            hangs.countDown();
+            isBack.join();
+        };
+        program.jobs.awaitsWork = false;
+        cluster.idle(1);
+        hangs.await();
+
+        long last = etcd.write(5000);
+        cluster.idle(1);
+        assertEquals(List.of(), cluster.saved());
+
+        program.stop();
+        isBack.complete(true);
+        Awaitility.await("the last changes").until(() -> cluster.restorableFrom(1) == last);
+    }
+
+    @Test
+    void aReloadLosesNoChange() throws IOException {
+        Program program = cluster.start("a");
+        long before = cluster.busy(4);
+        program.jobs.reload();
+        assertEquals(before, cluster.restorableFrom(1));
+
+        long last = cluster.busy(10);
+        cluster.idle(5);
         assertEquals(last, cluster.restorableFrom(1));
     }
 

@@ -1,17 +1,23 @@
-package io.etcdaws.snapshot;
+package io.etcdaws.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.assembly.SystemMonotonicClock;
+import io.etcdaws.etcd.ChangeSource;
 import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Agreement.Verdict;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.FaultyStore;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The keeper runs on the node of a cluster's only member. */
-class SnapshotKeeperTest {
+/** The jobs that save, drill, prune and mark snapshots run on the node of a cluster's only member. */
+class SnapshotJobsTest {
     @TempDir
     Path directory;
 
@@ -44,25 +50,23 @@ class SnapshotKeeperTest {
     private FaultyStore store;
     private int streams;
     private final List<String> drilled = new ArrayList<>();
-    private final List<Backups> told = new ArrayList<>();
+
     private Snapshots snapshots;
-    private BehaviorTestKit<SnapshotKeeper.Command> keeper;
+    private JobBench jobs;
 
     @BeforeEach
     void start() {
         store = new FaultyStore(directory);
         store.clock = () -> now.plus(storeAhead);
         snapshots = Snapshots.of(store, "etcd");
-        keeper = BehaviorTestKit.create(SnapshotKeeper.create(new SnapshotKeeper.Parts(
-                store.toString(),
-                seen -> store,
-                seen -> stream(),
-                () -> now.plus(clockAhead),
-                () -> now,
-                Duration.ofMinutes(30),
-                Duration.ofHours(24),
-                this::drill,
-                told::add)));
+        jobs = new JobBench(new SystemMonotonicClock(
+                () -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond())));
+        jobs.store = store;
+        jobs.drill = this::drill;
+        ChangeSource member =
+                JobBench.answering(ChangeSource.class, Map.of("snapshot", () -> EtcdException.await(stream())));
+        jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> member));
+        jobs.start("snapshot", "drill", "prune", "mark-suspect");
     }
 
     @Test
@@ -77,7 +81,7 @@ class SnapshotKeeperTest {
                         "c1/2026-01-01T120000Z"),
                 snapshots.list().stream().map(Object::toString).toList());
         assertEquals(4, streams);
-        assertEquals(Optional.empty(), told.get(0).condition());
+        assertEquals(List.of(), jobs.kinds());
     }
 
     @ParameterizedTest
@@ -116,9 +120,7 @@ class SnapshotKeeperTest {
 
         rounds(90, Duration.ofMinutes(1));
 
-        assertEquals(
-                Condition.Kind.BACKUPS_FAILING,
-                told.get(told.size() - 1).condition().orElseThrow().kind());
+        assertEquals(List.of(Condition.Kind.BACKUPS_FAILING, Condition.Kind.JOB_FAILED), jobs.kinds());
     }
 
     @Test
@@ -128,7 +130,7 @@ class SnapshotKeeperTest {
         rounds(10, Duration.ofMinutes(1));
 
         assertEquals("[c1/2026-01-01T121300Z]", snapshots.list().toString());
-        assertEquals(Optional.empty(), told.get(told.size() - 1).condition());
+        assertEquals(List.of(), jobs.kinds());
     }
 
     @Test
@@ -139,7 +141,7 @@ class SnapshotKeeperTest {
         round();
 
         assertEquals(0, streams);
-        assertEquals(due, told.get(0).newest().orElseThrow().at());
+        assertEquals(due, jobs.backups.orElseThrow().newest().orElseThrow().at());
     }
 
     @Test
@@ -158,14 +160,15 @@ class SnapshotKeeperTest {
         round();
         round();
         assertEquals(1, streams);
-        assertTrue(told.get(0).condition().orElseThrow().message().contains("connection refused"));
+        assertTrue(
+                jobs.backups.orElseThrow().condition().orElseThrow().message().contains("connection refused"));
 
         etcdAnswers = true;
         now = now.plus(Duration.ofMinutes(3));
         round();
 
         assertEquals(1, snapshots.list().size());
-        assertEquals(Optional.empty(), told.get(1).condition());
+        assertEquals(List.of(), jobs.kinds());
     }
 
     @Test
@@ -180,12 +183,13 @@ class SnapshotKeeperTest {
         store.delete = name -> {
             throw new IOException("s3:DeleteObject was denied");
         };
-        rounds(15, Duration.ofDays(1));
+        for (int day = 0; day < 15; day++) {
+            rounds(1, Duration.ofDays(1));
+            assertEquals(List.of(), jobs.kinds());
+        }
 
         assertEquals(15, snapshots.list().size());
         assertEquals(3, drilled.size());
-        assertEquals(15, told.size());
-        told.forEach(backups -> assertEquals(Optional.empty(), backups.condition()));
     }
 
     @Test
@@ -193,16 +197,14 @@ class SnapshotKeeperTest {
         canBeRestored = false;
         round();
 
-        assertEquals(
-                Condition.Kind.DRILL_FAILED,
-                told.get(0).condition().orElseThrow().kind());
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
         assertEquals(1, snapshots.list().size());
 
         Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
         snapshots.drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
         now = now.plus(Duration.ofMinutes(30));
         round();
-        assertEquals(Optional.empty(), told.get(1).condition());
+        assertEquals(List.of(), jobs.kinds());
     }
 
     private void verdict(Verdict verdict, Optional<Instant> agreedAt) {
@@ -233,7 +235,7 @@ class SnapshotKeeperTest {
         assertEquals(List.of("13:30", "13:00"), suspect());
         assertEquals(
                 "c1/2026-01-01T123000Z",
-                told.get(told.size() - 1).newest().orElseThrow().toString());
+                jobs.backups.orElseThrow().newest().orElseThrow().toString());
     }
 
     @Test
@@ -290,7 +292,8 @@ class SnapshotKeeperTest {
     }
 
     private void round() {
-        keeper.run(new SnapshotKeeper.Observed(observation(), agreement));
+        jobs.verdict(agreement);
+        jobs.round(observation());
     }
 
     private CompletionStage<MemberSnapshot> stream() {

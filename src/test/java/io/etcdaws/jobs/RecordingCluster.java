@@ -1,8 +1,11 @@
-package io.etcdaws.changes;
+package io.etcdaws.jobs;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
+import io.etcdaws.changes.FetchedChanges;
+import io.etcdaws.changes.Overflow;
 import io.etcdaws.etcd.FakeChangeSource;
+import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.backup.ChangeFile;
@@ -20,9 +23,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 
 /** The recorders of three nodes on a manual clock. They share one member and one store, which has a snapshot. {@code a} comes first. */
 final class RecordingCluster implements AutoCloseable {
@@ -43,7 +46,7 @@ final class RecordingCluster implements AutoCloseable {
     /** Periodic mode on one node. */
     final class Program {
         final Observation seen;
-        final RecorderSteps steps;
+        final JobBench jobs = new JobBench(clock);
         Agreement agreement = Agreement.UNKNOWN;
         RecorderState state =
                 new RecorderState(false, Optional.empty(), Duration.ZERO, Optional.empty(), Optional.empty());
@@ -51,7 +54,20 @@ final class RecordingCluster implements AutoCloseable {
 
         private Program(String node) {
             seen = observationOf(node);
-            steps = new RecorderSteps(parts(() -> agreement, told -> state = told), Runnable::run, limits);
+            jobs.store = store;
+            jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> etcd));
+            jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
+            jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
+            jobs.start(new Jobs.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));
+            jobs.start("extra-snapshot");
+        }
+
+        private void step() {
+            jobs.verdict(agreement);
+            jobs.round(seen);
+            RecordJob.State after = jobs.state(RecordJob.State.class);
+            state = after.recorder().orElse(state);
+            nextStep = after.nextStep();
         }
 
         /** It takes no more steps, and saves nothing. */
@@ -61,7 +77,7 @@ final class RecordingCluster implements AutoCloseable {
 
         void stop() {
             running.remove(this);
-            steps.finish(seen);
+            jobs.tell(new JobRunner.Stop(new CompletableFuture<>()));
         }
     }
 
@@ -78,11 +94,6 @@ final class RecordingCluster implements AutoCloseable {
 
     static Observation observationOf(String node) {
         return Scene.running(node, "a voter", "b voter", "c leader").observation();
-    }
-
-    ChangeRecorder.Parts parts(Supplier<Agreement> agreement, Consumer<RecorderState> state) {
-        return new ChangeRecorder.Parts(
-                seen -> store, seen -> etcd, agreement, interval, snapshotInterval, clock, clock, state);
     }
 
     Program start(String node) {
@@ -108,7 +119,7 @@ final class RecordingCluster implements AutoCloseable {
             for (Program program : running) {
                 etcd.awaitWatchesRead();
                 if (!program.nextStep.isAfter(clock.instant())) {
-                    program.nextStep = clock.instant().plus(program.steps.step(program.seen));
+                    program.step();
                 }
             }
             etcd.awaitWatchesRead();

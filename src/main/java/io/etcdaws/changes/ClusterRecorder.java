@@ -14,13 +14,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records the changes of one cluster when it is this node's turn, step by step. All methods block. For one thread. */
-final class Recorder {
-    private static final Logger log = LoggerFactory.getLogger(Recorder.class);
+public final class ClusterRecorder {
+    private static final Logger log = LoggerFactory.getLogger(ClusterRecorder.class);
 
     /** After a takeover, the store is already behind. */
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
@@ -34,15 +33,8 @@ final class Recorder {
      *
      * @param interval how often the changes are saved
      * @param monotonic a clock that never steps
-     * @param background saves snapshots
      */
-    record Parts(
-            Duration interval,
-            Duration snapshotInterval,
-            InstantSource clock,
-            InstantSource monotonic,
-            Executor background,
-            Overflow.Limits limits) {}
+    public record Parts(Duration interval, InstantSource clock, InstantSource monotonic, Overflow.Limits limits) {}
 
     /** A batch stays until the store has taken it. */
     private record Sealed(ChangeFile file, Batch batch) {}
@@ -51,7 +43,7 @@ final class Recorder {
     private final Parts parts;
     private final Sightings sightings;
     private final Hashes hashes;
-    private final ExtraSnapshots extra;
+    private final SnapshotWishes extra;
     private final SavedChanges saved;
     private final OwnRevisions own;
 
@@ -66,38 +58,42 @@ final class Recorder {
     private Instant nextLossCheck = Instant.MIN;
     private WatchProgress progress = new WatchProgress(0, Instant.MIN);
 
-    Recorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
+    public ClusterRecorder(Snapshots snapshots, ClusterId cluster, Parts parts) {
         this.cluster = cluster;
         this.parts = parts;
         this.sightings = new Sightings(parts.clock(), parts.monotonic());
         this.hashes = new Hashes(parts.monotonic());
-        this.extra = new ExtraSnapshots(snapshots, parts);
+        this.extra = new SnapshotWishes(parts.monotonic());
         this.saved = new SavedChanges(snapshots, cluster, extra);
         this.own = new OwnRevisions(snapshots.changesOf(cluster));
     }
 
-    ClusterId cluster() {
+    public SnapshotWishes wishes() {
+        return extra;
+    }
+
+    public ClusterId cluster() {
         return cluster;
     }
 
-    RecorderState state(Optional<RecorderState.Failure> failure) {
+    public RecorderState state(Optional<RecorderState.Failure> failure) {
         boolean isCurrent = recording.isPresent() || failure.isPresent();
         return new RecorderState(
                 recording.isPresent(), saved.newest(), isCurrent ? unsavedFor() : behind, failure, saved.lost());
     }
 
     /** Whether the store has refused a file, and not taken it since. */
-    boolean waitsForStore() {
+    public boolean waitsForStore() {
         return sealed.isPresent();
     }
 
     /** When the changes must be saved next, if this node records. */
-    Optional<Instant> nextSave() {
+    public Optional<Instant> nextSave() {
         return recording.map(it -> nextSave);
     }
 
     /** Saves the changes if that is due. This does not need the member, which may have ended. */
-    void saveIfDue(ChangeSource member, RecorderTurn turn) throws IOException {
+    public void saveIfDue(ChangeSource member, RecorderTurn turn) throws IOException {
         Instant now = parts.monotonic().instant();
         if (turn.differs()) {
             withdraw(turn);
@@ -128,7 +124,7 @@ final class Recorder {
     }
 
     /** Begins, continues or ends the recording. */
-    void proceed(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
+    public void proceed(ChangeSource member, long ofMember, RecorderTurn turn) throws IOException {
         sightings.saw(ofMember);
         if (recording.isPresent()) {
             supervise(recording.get(), member, ofMember, turn);
@@ -136,9 +132,7 @@ final class Recorder {
         if (recording.isEmpty()) {
             standBy(member, ofMember, turn);
         }
-        if (!turn.differs()) {
-            extra.proceed(member);
-        }
+
         // Last, so that the changes are recorded even if this fails.
         if (recording.isPresent() && !parts.monotonic().instant().isBefore(nextUserCheck)) {
             extra.sawUsers(member.usersVersion(extra.usersSeen()));
@@ -241,7 +235,7 @@ final class Recorder {
     }
 
     /** Saves what was received, before the process or its configuration ends. */
-    void finish(ChangeSource member, RecorderTurn turn) throws IOException {
+    public void finish(ChangeSource member, RecorderTurn turn) throws IOException {
         try {
             if (recording.isPresent() && !turn.differs()) {
                 save(recording.get(), member, turn);
@@ -252,7 +246,7 @@ final class Recorder {
     }
 
     /** Ends the recording. What is not saved is still in etcd's history. */
-    void close() throws IOException {
+    public void close() throws IOException {
         if (sealed.isPresent()) {
             sealed.get().batch().close();
             sealed = Optional.empty();

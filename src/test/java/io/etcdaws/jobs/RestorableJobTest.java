@@ -1,7 +1,8 @@
-package io.etcdaws.changes;
+package io.etcdaws.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Condition;
@@ -13,23 +14,19 @@ import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.membership.Scene;
 import io.etcdaws.snapshot.MemoryStore;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Revision N is made at second N. */
-class RecordingWatcherTest {
+class RestorableJobTest {
     private final MemoryStore store = new MemoryStore();
-    private final List<RecordingHealth> told = new ArrayList<>();
+
     private final Observation seen = Scene.running("a").nodes("a leader").observation();
     private final ClusterId cluster = ((PeerState.Serving) seen.ownEtcd()).cluster();
-    private Instant now = Samples.T0;
-    private final BehaviorTestKit<RecordingWatcher.Command> watcher = BehaviorTestKit.create(RecordingWatcher.create(
-            new RecordingWatcher.Parts(any -> store, Duration.ofSeconds(5), () -> now, Runnable::run, told::add)));
+    private final HandClock clock = new HandClock();
+    private final JobBench jobs = new JobBench(clock);
 
     private void snapshot(long revision) {
         store.snapshot(cluster, Samples.T0.plusSeconds(revision), Samples.T0.plusSeconds(revision), revision);
@@ -39,23 +36,19 @@ class RecordingWatcherTest {
         return store.changes(cluster, new ChangeFile(first, last, Samples.T0.plusSeconds(last), 0, gap));
     }
 
-    private void after(long seconds, RecordingWatcher.Command message) {
-        now = now.plusSeconds(seconds);
-        watcher.run(message);
-        while (watcher.selfInbox().hasMessages()) {
-            watcher.runOne();
-        }
+    private void after(long seconds, RecorderState report) {
+        clock.forward(Duration.ofSeconds(seconds));
+        jobs.states.publish(
+                new RecordJob.State(clock.instant(), clock.instant(), Optional.of(report), Optional.empty()));
+        jobs.settle();
     }
 
     private void reportAfter(long seconds, ChangeFile newest) {
-        after(
-                seconds,
-                new RecordingWatcher.Reported(new RecorderState(
-                        true, Optional.of(newest), Duration.ZERO, Optional.empty(), Optional.empty())));
+        after(seconds, new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), Optional.empty()));
     }
 
     private RecordingHealth health() {
-        return told.get(told.size() - 1);
+        return jobs.recording.orElseThrow();
     }
 
     private List<String> spans() {
@@ -68,7 +61,9 @@ class RecordingWatcherTest {
     void start() {
         snapshot(10);
         write(11, 20, false);
-        after(0, new RecordingWatcher.Observed(seen));
+        jobs.store = store;
+        jobs.start("restorable");
+        jobs.round(seen);
     }
 
     @Test
@@ -112,9 +107,8 @@ class RecordingWatcherTest {
         ChangeFile newest = write(21, 30, false);
         reportAfter(300, newest);
         store.files.keySet().removeIf(name -> name.contains("_21_"));
-        Optional<ChangeFile> lost = Optional.of(new ChangeFile(21, 30, now, 0, true));
-        RecordingWatcher.Reported report = new RecordingWatcher.Reported(
-                new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), lost));
+        Optional<ChangeFile> lost = Optional.of(new ChangeFile(21, 30, clock.instant(), 0, true));
+        RecorderState report = new RecorderState(true, Optional.of(newest), Duration.ZERO, Optional.empty(), lost);
 
         after(2, report);
         assertEquals(List.of("10-20"), spans());
@@ -129,7 +123,8 @@ class RecordingWatcherTest {
 
     @Test
     void reportsARecorderThatNeverAnswers() {
-        after(70, new RecordingWatcher.Observed(seen));
+        clock.forward(Duration.ofSeconds(70));
+        jobs.round(seen);
 
         assertEquals(
                 Optional.of(Condition.Kind.RECORDING_BEHIND),

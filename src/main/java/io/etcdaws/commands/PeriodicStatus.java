@@ -1,0 +1,48 @@
+package io.etcdaws.commands;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
+import io.etcdaws.config.Settings;
+import io.etcdaws.model.Condition;
+import io.etcdaws.node.DirectHttp;
+import io.etcdaws.view.RecordingView;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
+record PeriodicStatus(
+        @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
+    record Shown(String kind, String message, String fix) {}
+
+    /** Without those of a kind that this version does not know. */
+    Optional<List<Condition>> open() {
+        return Optional.ofNullable(conditions)
+                .map(all -> all.stream().flatMap(PeriodicStatus::parse).toList());
+    }
+
+    private static Stream<Condition> parse(Shown shown) {
+        return Stream.of(Condition.Kind.values())
+                .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
+                .map(kind -> new Condition(kind, shown.message(), shown.fix()));
+    }
+
+    /** Empty if periodic mode does not answer. */
+    static Optional<PeriodicStatus> fetch(Settings settings) {
+        try {
+            return settings.managementAddress()
+                    .flatMap(address -> DirectHttp.fetch(statusUrl(address)).join())
+                    .map(page -> new Gson().fromJson(page, PeriodicStatus.class));
+        } catch (JsonParseException e) {
+            return Optional.empty(); // another program listens there
+        }
+    }
+
+    private static String statusUrl(InetSocketAddress address) {
+        String host = address.getHostString();
+        return "http://" + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
+                + address.getPort() + "/status";
+    }
+}

@@ -1,0 +1,50 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.config.Settings;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A job whose state is about the store. It begins anew when the settings of the backup change. */
+interface BackupJob<S> extends Job<S> {
+    /** For listing the store, and for small files. */
+    Duration STORE_DEADLINE = Duration.ofMinutes(10);
+
+    long SLOWEST_BYTES_PER_SECOND = 250_000;
+
+    JobParts parts();
+
+    /** How often a snapshot is saved. */
+    default Duration interval() {
+        return parts().settings().snapshots().interval();
+    }
+
+    /** How often the changes are saved; empty if they are not recorded. */
+    default Optional<Duration> changesInterval() {
+        return parts().settings()
+                .snapshots()
+                .location()
+                .flatMap(any -> parts().settings().changes().interval());
+    }
+
+    /** For work that copies the whole database. */
+    static Duration copyDeadline(Observation seen) {
+        long size = seen.peers(PeerState.Serving.class)
+                .mapToLong(it -> it.database().size())
+                .max()
+                .orElse(0);
+        return STORE_DEADLINE.plusSeconds(size / SLOWEST_BYTES_PER_SECOND);
+    }
+
+    @Override
+    default Duration retryAfter() {
+        return interval().dividedBy(10);
+    }
+
+    @Override
+    default S reloaded(S state, Settings before) {
+        Settings now = parts().settings();
+        return now.snapshots().equals(before.snapshots()) && now.changes().equals(before.changes()) ? state : initial();
+    }
+}

@@ -1,0 +1,32 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.model.Observation;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The store at the snapshot location. The first job that needs it opens it. Thread-safe. */
+public final class BackupStore implements AutoCloseable {
+    private final Function<Observation, SnapshotStore> opener;
+    private Optional<SnapshotStore> store = Optional.empty();
+
+    public BackupStore(Function<Observation, SnapshotStore> opener) {
+        this.opener = opener;
+    }
+
+    synchronized Snapshots snapshots(Observation seen) {
+        store = store.or(() -> Optional.of(opener.apply(seen)));
+        return Snapshots.of(store.orElseThrow(), seen.group().name());
+    }
+
+    /** The same location, for work that outlives this configuration. */
+    BackupStore another() {
+        return new BackupStore(opener);
+    }
+
+    @Override
+    public synchronized void close() {
+        store.ifPresent(SnapshotStore::close);
+    }
+}

@@ -1,0 +1,60 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.config.Settings;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.maintenance.Defragmenter;
+import io.etcdaws.model.Observation;
+import io.etcdaws.rules.maintenance.DefragmentationSchedule;
+import io.etcdaws.rules.maintenance.MaintenanceStep;
+import io.etcdaws.rules.membership.Rule;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
+record DefragmentJob(JobParts parts) implements Job<DefragmentationSchedule> {
+    static final int ROUNDS_BETWEEN_CHECKS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);
+
+    private static final Duration DEADLINE = MaintenanceClient.LONGEST_CALL.multipliedBy(2);
+
+    @Override
+    public DefragmentationSchedule initial() {
+        return DefragmentationSchedule.every(retryAfter());
+    }
+
+    @Override
+    public DefragmentationSchedule reloaded(DefragmentationSchedule state, Settings before) {
+        return initial();
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(ROUNDS_BETWEEN_CHECKS);
+    }
+
+    @Override
+    public DefragmentationSchedule observed(DefragmentationSchedule state, Occasion occasion) {
+        return state.observed(occasion.seen());
+    }
+
+    @Override
+    public Optional<Work<DefragmentationSchedule>> due(DefragmentationSchedule state, Occasion occasion) {
+        return Work.when(
+                occasion.fresh() && state.wantsStep(occasion.seen()), DEADLINE, () -> takeStep(state, occasion.seen()));
+    }
+
+    private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), parts.disk());
+        MaintenanceStep step = defragmenter.takeNext(
+                seen,
+                before.plan(seen, EtcdException.await(defragmenter.quota(seen))),
+                next -> log.info("decided to {} (rule {})", next, Rule.DEFRAGMENT));
+        log.debug("the last step was to {} (rule {})", step, Rule.DEFRAGMENT);
+        return state -> state.started(seen).taken(step, seen);
+    }
+}

@@ -1,0 +1,63 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.changes.SnapshotWishes;
+import io.etcdaws.rules.backup.RecorderTurn;
+import io.etcdaws.snapshot.Snapshot;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Saves the snapshots that the recording asks for, see {@link SnapshotWishes}. */
+record ExtraSnapshotJob(JobParts parts) implements BackupJob<ExtraSnapshotJob.State> {
+    private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
+
+    /** Each is kept for a day, so clients that create users all the time must not cause too many. */
+    private static final int MOST_PER_INTERVAL = 30;
+
+    record State(Optional<SnapshotWishes.Wish> granted, Instant next) {}
+
+    @Override
+    public State initial() {
+        return new State(Optional.empty(), Instant.MIN);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return Collections.min(List.of(interval().dividedBy(MOST_PER_INTERVAL), Duration.ofMinutes(1)));
+    }
+
+    @Override
+    public boolean follows(Object other) {
+        return other instanceof RecordJob.State recording && recording.wish().isPresent();
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        return occasion.stateOf(RecordJob.State.class)
+                .flatMap(RecordJob.State::wish)
+                .filter(wish -> !state.granted().equals(Optional.of(wish)) && occasion.hasReached(state.next()))
+                .filter(wish ->
+                        !RecorderTurn.of(occasion.seen(), occasion.agreement()).differs())
+                .map(wish -> new Work<>(BackupJob.copyDeadline(occasion.seen()), () -> save(wish, occasion)));
+    }
+
+    /** If another snapshot has the same name, it may have begun before the wish. */
+    private UnaryOperator<State> save(SnapshotWishes.Wish wish, Occasion occasion) throws IOException {
+        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        Instant now = snapshots.now();
+        Optional<Snapshot> saved =
+                snapshots.saveFrom(parts.client().changesOf(parts.own(occasion.seen()))::snapshot, now, now);
+        saved.ifPresent(
+                it -> log.info("saved snapshot {} (revision {}), because {}", it.id(), it.revision(), wish.because()));
+        return state -> saved.isPresent()
+                ? new State(Optional.of(wish), occasion.now().plus(interval().dividedBy(MOST_PER_INTERVAL)))
+                : new State(state.granted(), occasion.now().plus(retryAfter()));
+    }
+}

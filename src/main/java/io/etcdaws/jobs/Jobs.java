@@ -1,0 +1,113 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.model.Agreement;
+import io.etcdaws.model.Observation;
+import io.etcdaws.os.Threads;
+import io.etcdaws.reconcile.LastSnapshots;
+import io.etcdaws.reconcile.Round;
+import io.etcdaws.reconcile.RoundListener;
+import io.etcdaws.rules.backup.Provenance;
+import io.etcdaws.snapshot.ImmediateSnapshot;
+import io.etcdaws.snapshot.Snapshot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
+public final class Jobs implements RoundListener {
+    /** A job and its name in conditions. */
+    record Entry<S>(String name, Function<JobParts, Job<S>> create) {}
+
+    static final List<Entry<?>> ALL = List.of(
+            new Entry<>("snapshot", SnapshotJob::new),
+            new Entry<>("drill", DrillJob::new),
+            new Entry<>("prune", PruneJob::new),
+            new Entry<>(RecordJob.NAME, RecordJob::new),
+            new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
+            new Entry<>("restorable", RestorableJob::new),
+            new Entry<>("compare", CompareJob::new),
+            new Entry<>("mark-suspect", MarkSuspectJob::new),
+            new Entry<>("defragment", DefragmentJob::new),
+            new Entry<>("quota", QuotaJob::new),
+            new Entry<>(DiskJob.NAME, DiskJob::new),
+            new Entry<>("leader", LeaderJob::new));
+
+    private final List<Entry<?>> entries;
+    private final SharedStates states = new SharedStates();
+    private final List<ActorRef<JobRunner.Command>> runners = new ArrayList<>();
+    private Optional<BackupStore> store = Optional.empty();
+    private Optional<Observation> latest = Optional.empty();
+
+    public Jobs() {
+        this(ALL);
+    }
+
+    Jobs(List<Entry<?>> entries) {
+        this.entries = entries;
+    }
+
+    /** Starts the jobs as children of periodic mode, or gives them a new configuration. That cancels their work. */
+    public synchronized void configure(ActorContext<?> parent, JobParts parts) {
+        if (runners.isEmpty()) {
+            entries.forEach(
+                    entry -> runners.add(parent.spawn(JobRunner.create(entry, states, parts), "job-" + entry.name())));
+        } else {
+            retireAll(finished -> new JobRunner.Configure(parts, finished));
+        }
+        store = Optional.of(parts.store());
+    }
+
+    /** Cancels all work. The result is complete when the jobs have finished, which may be never. */
+    public synchronized CompletionStage<?> stop() {
+        return retireAll(JobRunner.Stop::new);
+    }
+
+    private CompletionStage<?> retireAll(Function<CompletableFuture<Void>, JobRunner.Command> message) {
+        CompletableFuture<Void> all = CompletableFuture.allOf();
+        for (ActorRef<JobRunner.Command> runner : runners) {
+            CompletableFuture<Void> finished = new CompletableFuture<>();
+            runner.tell(message.apply(finished));
+            all = CompletableFuture.allOf(all, finished);
+        }
+        Optional<BackupStore> old = store;
+        return all.thenRun(() -> old.ifPresent(BackupStore::close));
+    }
+
+    /** The backup goes on after a round that has failed, for example because AWS did not answer. */
+    @Override
+    public synchronized void ended(Round round) {
+        latest = round.observation().or(() -> latest);
+        latest.map(seen -> new JobRunner.RoundEnded(seen, round.observation().isPresent()))
+                .ifPresent(ended -> runners.forEach(runner -> runner.tell(ended)));
+    }
+
+    /** The latest verdict about this node's member. */
+    public Agreement agreement() {
+        return CompareJob.agreementIn(states.all());
+    }
+
+    /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */
+    public Optional<LastSnapshots.Saver> lastSnapshots(JobParts parts) {
+        return parts.settings()
+                .snapshots()
+                .location()
+                .map(location -> seen -> Threads.start("last-snapshot", () -> saveLast(parts, seen))
+                        .result());
+    }
+
+    /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
+    private String saveLast(JobParts parts, Observation seen) throws IOException {
+        try (BackupStore own = parts.store().another()) {
+            Snapshot saved = ImmediateSnapshot.save(
+                    own.snapshots(seen).from(Provenance.of(seen, agreement())),
+                    () -> parts.client().snapshot(parts.own(seen)));
+            return "saved the last snapshot " + saved.id() + " (revision " + saved.revision() + ")";
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.maintenance.Defragmenter;
+import io.etcdaws.model.PeerState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
+
+/** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
+record QuotaJob(JobParts parts) implements Job<QuotaJob.State> {
+    record State(OptionalLong quota, Instant next) {}
+
+    @Override
+    public State initial() {
+        return new State(OptionalLong.empty(), Instant.MIN);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return parts.round().multipliedBy(DefragmentJob.ROUNDS_BETWEEN_CHECKS);
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, Occasion occasion) {
+        boolean due = occasion.seen().ownEtcd() instanceof PeerState.Serving && occasion.hasReached(state.next());
+        return Work.when(due, MaintenanceClient.LONGEST_CALL, () -> read(occasion));
+    }
+
+    private UnaryOperator<State> read(Occasion occasion) {
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), parts.disk());
+        OptionalLong quota =
+                EtcdException.await(defragmenter.quotaAt(occasion.seen().self().address()));
+        return state -> new State(quota, occasion.now().plus(retryAfter()));
+    }
+
+    @Override
+    public void report(State state) {
+        parts.reports().quota(state.quota());
+    }
+}
