@@ -12,7 +12,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Transition;
 import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.reconcile.CommandFailed;
-import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Progress;
 import io.etcdaws.restore.Replay;
@@ -26,7 +25,6 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -97,15 +95,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     }
 
     @Override
-    public InputStream snapshotOf(Address member) throws IOException {
-        try {
-            return stream(member).data();
-        } catch (EtcdException e) {
-            throw new IOException("cannot get a snapshot from the etcd at " + member + ": " + e.getMessage(), e);
-        }
-    }
-
-    private MemberSnapshot stream(Address member) {
+    public MemberSnapshot snapshotOf(Address member) {
         return EtcdException.await(client.snapshot(session.cluster().endpoint(member)));
     }
 
@@ -146,51 +136,6 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
         } catch (Drill.Skipped e) {
             throw new IOException("cannot replay the recorded changes, because " + e.getMessage(), e);
         }
-    }
-
-    @Override
-    public void saveReplaced(Address member, Observation seen, Path file) throws CommandFailed, IOException {
-        try {
-            Optional<String> stored = storeReplaced(member, seen);
-            if (stored.isEmpty()) {
-                try (MemberSnapshot snapshot = stream(member)) {
-                    Snapshots.saveFile(snapshot, file);
-                }
-            }
-            say("Saved a snapshot of the cluster: " + stored.orElse(file.toString()));
-        } catch (EtcdException e) {
-            throw new CommandFailed(ExitCode.ETCD_REFUSED, "cannot save a snapshot of the cluster: " + e.getMessage());
-        }
-    }
-
-    private Optional<String> storeReplaced(Address member, Observation seen) {
-        Optional<Snapshots> snapshots = snapshots(seen);
-        try {
-            return snapshots.isEmpty() ? Optional.empty() : save(snapshots.get().beforeRestore(), member);
-        } catch (IOException e) {
-            say("The store does not take a snapshot of the cluster: " + e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    @Override
-    public void saveFirst(Observation seen) throws CommandFailed, IOException {
-        Optional<Snapshots> snapshots = snapshots(seen);
-        try {
-            if (snapshots.isPresent()) {
-                save(snapshots.get(), seen.self().address())
-                        .ifPresent(id -> say("Saved a snapshot of the cluster: " + id));
-            }
-        } catch (EtcdException e) {
-            throw new CommandFailed(ExitCode.ETCD_REFUSED, String.valueOf(e.getMessage()));
-        }
-    }
-
-    private Optional<String> save(Snapshots snapshots, Address member) throws IOException {
-        Instant now = snapshots.now();
-        return snapshots
-                .saveFrom(() -> stream(member), now, now)
-                .map(saved -> saved.id().toString());
     }
 
     @Override

@@ -15,7 +15,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The program of etcd's release that reads and restores snapshots: {@code etcdutl}, or {@code etcdctl} before etcd 3.5. */
-public record EtcdTool(Path program, Duration limit) {
+public record EtcdTool(Path program, Runner runner) {
+    /** Runs a command line to its end. */
+    public interface Runner {
+        ChildProcess.Ended run(List<String> command) throws IOException;
+    }
+
+    EtcdTool(Path program, Duration limit) {
+        this(
+                program,
+                command -> ChildProcess.start(process(command))
+                        .guarded()
+                        .await(limit, "Check the disk and the memory of this node, or use another node"));
+    }
+
     /** The limit is enough for a large database on a slow disk. */
     public EtcdTool(Path program) {
         this(program, Duration.ofHours(1));
@@ -116,9 +129,7 @@ public record EtcdTool(Path program, Duration limit) {
     private String run(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
-        ChildProcess.Ended ended = ChildProcess.start(process(command))
-                .guarded()
-                .await(limit, "Check the disk and the memory of this node, or use another node");
+        ChildProcess.Ended ended = runner.run(command);
         String said = ended.output().strip();
         if (ended.exitCode() == 0) {
             return said;

@@ -251,7 +251,7 @@ public final class Restore implements Closeable {
                 .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
-            site.saveReplaced(serving.get(), seen, data.replacedFile(site.now()));
+            new SafetySnapshots(site, seen).saveReplaced(serving.get(), data.replacedFile(site.now()));
         }
     }
 
@@ -358,7 +358,7 @@ public final class Restore implements Closeable {
         }
         endOldAlarms(restored, seen);
         site.writeTag(Restoring.tag(restored, seen, false).served(restored), seen);
-        saveFirst(seen);
+        new SafetySnapshots(site, seen).saveFirst();
         site.say("Cluster " + restored + " serves the restored data. The other nodes join by themselves");
         // Until now, the same command would finish this restore, and not go back in time once more.
         data.cleanUp();
@@ -367,15 +367,6 @@ public final class Restore implements Closeable {
     private void endOldAlarms(ClusterId restored, Observation seen) {
         if (Restoring.hasOldAlarm(restored, seen)) {
             site.endOldAlarms(seen);
-        }
-    }
-
-    /** The restore has succeeded even if this step fails. */
-    private void saveFirst(Observation seen) {
-        try {
-            site.saveFirst(seen);
-        } catch (CommandFailed | IOException e) {
-            site.say("No first snapshot was saved: " + e.getMessage());
         }
     }
 

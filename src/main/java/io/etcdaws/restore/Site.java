@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
@@ -32,8 +33,8 @@ public interface Site {
     /** The revision of the data that the member at an address holds; empty if it does not report one. */
     OptionalLong revision(Address address);
 
-    /** Begins to read a snapshot from a member. */
-    InputStream snapshotOf(Address member) throws IOException;
+    /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */
+    MemberSnapshot snapshotOf(Address member);
 
     /** The group's snapshots; empty if no location is configured. */
     Optional<Snapshots> snapshots(Observation observation);
@@ -55,12 +56,6 @@ public interface Site {
 
     /** Fails if etcd is not installed. */
     Replay replay(EtcdTool tool) throws IOException;
-
-    /** Saves the state of a cluster that is about to be replaced. It goes to the file if the store does not take it. */
-    void saveReplaced(Address member, Observation observation, Path file) throws CommandFailed, IOException;
-
-    /** Saves the first snapshot of the restored cluster, if a location is configured. */
-    void saveFirst(Observation observation) throws CommandFailed, IOException;
 
     /** Clears the alarms that other members than this node's have raised. A failure is only logged. */
     void endOldAlarms(Observation observation);

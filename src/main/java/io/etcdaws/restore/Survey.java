@@ -1,5 +1,6 @@
 package io.etcdaws.restore;
 
+import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
@@ -189,7 +190,13 @@ final class Survey {
                         .find(new InstanceId(member.name()))
                         .flatMap(Instance::address)
                         .orElseThrow();
-        return Source.of(member, () -> site.snapshotOf(address));
+        return Source.of(member, () -> {
+            try {
+                return site.snapshotOf(address).data();
+            } catch (EtcdException e) {
+                throw new IOException("cannot get a snapshot from the etcd at " + address + ": " + e.getMessage(), e);
+            }
+        });
     }
 
     /** The present data, and the last that was set aside, for example by a restore that was interrupted. */

@@ -19,6 +19,7 @@ import io.etcdaws.model.Endpoint;
 import io.etcdaws.protobuf.ProtobufReader;
 import io.etcdaws.restore.EtcdTool;
 import io.etcdaws.restore.Replay;
+import io.etcdaws.restore.ReplayingEtcd;
 import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.rules.backup.ReplayProof;
 import io.etcdaws.snapshot.ChangeFiles;
@@ -99,7 +100,7 @@ class RandomHistoryIT extends WholeProgramTest {
         }
 
         Path etcdutl = Path.of(version.binary(version == Etcd.V3_4 ? "etcdctl" : "etcdutl"));
-        Replay replay = new Replay(new EtcdTool(etcdutl), Path.of(version.binary("etcd")), client);
+        Replay replay = new Replay(new EtcdTool(etcdutl), new ReplayingEtcd(Path.of(version.binary("etcd")), client));
         for (State state : states) {
             List<Snapshot> earlier = snapshots.catalog().readable().stream()
                     .filter(it -> it.revision() < state.revision() - 20)

@@ -4,6 +4,8 @@ import static io.etcdaws.Samples.SELF;
 
 import io.etcdaws.Samples;
 import io.etcdaws.datadir.EtcdData;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -130,8 +132,9 @@ final class FakeSite implements Site {
     }
 
     @Override
-    public InputStream snapshotOf(Address member) throws IOException {
-        throw new IOException("no etcd runs there");
+    public MemberSnapshot snapshotOf(Address member) {
+        count();
+        throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "no etcd runs there");
     }
 
     @Override
@@ -186,16 +189,6 @@ final class FakeSite implements Site {
     @Override
     public Optional<Snapshots> snapshots(Observation observation) {
         return snapshots;
-    }
-
-    @Override
-    public void saveReplaced(Address member, Observation observation, Path file) {
-        count();
-    }
-
-    @Override
-    public void saveFirst(Observation observation) {
-        count();
     }
 
     @Override
