@@ -4,6 +4,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.KeysHash;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.os.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,10 +38,8 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
     }
 
     private boolean hasApplied(Endpoint etcd, long entry) {
-        return client.metrics(etcd)
-                .handle((metrics, failure) -> failure == null && metrics.applied() >= entry)
-                .toCompletableFuture()
-                .join();
+        return Threads.await(
+                client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.applied() >= entry));
     }
 
     private static boolean hasRevision(Path database, long revision) {

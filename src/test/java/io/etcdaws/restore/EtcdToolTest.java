@@ -22,7 +22,7 @@ class EtcdToolTest {
                 assertThrows(ChildProcess.TimedOut.class, () -> tool.revision("it", directory.resolve("db")));
 
         assertEquals(
-                etcdutl.file() + " did not finish within " + Describe.duration(tool.limit())
+                etcdutl.file() + " did not finish within " + Describe.duration(Duration.ofSeconds(1))
                         + " and was killed. Check the disk and the memory of this node, or use another node",
                 failure.getMessage());
         etcdutl.awaitEnd();

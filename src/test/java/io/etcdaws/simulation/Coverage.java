@@ -34,6 +34,7 @@ final class Coverage {
     /** How often each job ran, and what the jobs did. */
     final Map<String, Long> work = new ConcurrentHashMap<>();
 
+    final MomentCounts moments = new MomentCounts();
     final LongAdder schedules = new LongAdder();
     final LongAdder rounds = new LongAdder();
 
@@ -93,6 +94,7 @@ final class Coverage {
             System.out.printf(
                     "  %9s %9s  %s%n", fired.getOrDefault(guard, 0L), prevented.getOrDefault(guard, 0L), guard);
         }
+        moments.print();
         System.out.println("how many schedules needed each excuse, and one of their seeds:");
         for (Excuse excuse : Excuse.values()) {
             System.out.printf(

@@ -5,6 +5,8 @@ import io.etcdaws.model.Member;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
@@ -166,21 +168,25 @@ record DataInvariants(Simulation world) {
     /** A restore never ends with older data than a running instance had, unless the operator named it. */
     final class ARestoreTakesTheNewestData extends Invariant {
         @Override
-        void choosesData(RestoreChoice choice) {
-            DataVersion chosen = choice.data().version();
-            Observation seen = choice.choice().seen();
+        void choosesData(Candidate data, DataChoice choice) {
+            DataChoice.Wish wish = choice.wish();
+            boolean wanted = wish.named()
+                    || wish.goesBack()
+                    || wish.acceptsLoss()
+                    || !wish.until().isLatest();
+            DataVersion chosen = data.version();
+            Observation seen = choice.seen();
             for (SimulatedInstance machine : world.machines()) {
                 DataDisk disk = machine.data;
                 boolean newer = disk != null
                         && !disk.damaged
                         && disk.committed != null
                         && chosen.cluster().equals(Optional.of(disk.cluster))
-                        && disk.committed.index() > chosen.revision();
+                        && disk.committed.state().keys().revision() > chosen.revision();
                 // With --replace, the operator gives up the data of nodes that hang.
-                boolean givenUp = choice.choice().wish().replace()
-                        && seen.peers().get(machine.address) instanceof PeerState.Silent;
-                if (newer && machine.runs() && !choice.named() && !givenUp && !world.excusedBy.beingOutside(machine)) {
-                    throw violated("the restore takes " + choice.data() + ", although " + machine + " has newer data");
+                boolean givenUp = wish.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
+                if (newer && machine.runs() && !wanted && !givenUp && !world.excusedBy.beingOutside(machine)) {
+                    throw violated("the restore takes " + data + ", although " + machine + " has newer data");
                 }
             }
         }

@@ -145,6 +145,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         }
         world.note(program.machine.id.value(), "sets the old data aside");
         world.each(invariant -> invariant.setsAside(program.machine));
+        Optional.ofNullable(program.machine.data).ifPresent(program.machine.setAside::add);
         program.machine.data = null;
         return "member.old";
     }

@@ -122,7 +122,7 @@ final class Faults {
                     world.started(machine);
                 }
             }
-            case RESTORE -> new RestoreCommand(world, machine, step.amount() % 2 == 1).run();
+            case RESTORE -> RestoreRun.begin(world, machine, step.amount());
             case GIVE_UP -> giveUp(machine, machines, millis);
             case FULL_DATABASE -> {
                 world.api.full(true);
@@ -152,7 +152,8 @@ final class Faults {
     private void loseDisk(SimulatedInstance machine, boolean withPeersFile) {
         world.recovery.recordDiskFault(Step.Kind.LOSE_DISK);
         machine.data = null;
-        machine.prepared = null;
+        machine.files = null;
+        machine.setAside.clear();
         machine.peersFile = withPeersFile ? null : machine.peersFile;
         world.reboot(machine);
     }

@@ -4,6 +4,8 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.Round;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.DataChoice;
 
 /**
  * A property that must always hold. It receives events, checks the world, and throws a {@link Violation} on failure.
@@ -51,7 +53,7 @@ abstract class Invariant {
     void setsAside(SimulatedInstance machine) {}
 
     /** A restore has chosen its data, and goes on with it. */
-    void choosesData(RestoreChoice choice) {}
+    void choosesData(Candidate data, DataChoice choice) {}
 
     /** A restored cluster is about to start. */
     void restores(ClusterId cluster, boolean replace, long taggedAt) {}

@@ -65,7 +65,7 @@ record Keys(List<KeyChange> history, long revision, long compacted) {
         return values;
     }
 
-    private Collection<KeyChange> liveAt(long moment) {
+    Collection<KeyChange> liveAt(long moment) {
         Map<ByteString, KeyChange> last = new HashMap<>();
         history.stream().filter(it -> it.revision() <= moment).forEach(it -> last.put(it.key(), it));
         last.values().removeIf(KeyChange::isDeletion);

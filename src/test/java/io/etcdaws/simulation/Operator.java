@@ -36,8 +36,11 @@ record Operator(Simulation world) {
         if (decision.reason().rule() == Rule.SET_ASIDE_OLD_DATA) {
             keepClusterThatReturned();
         }
+        if (machine.restore != null) {
+            return;
+        }
         if (world.excuses(Excuse.RESTORE_BROKEN_OFF, isRestoreBrokenOff(machine))) {
-            new RestoreCommand(world, machine, false).run();
+            RestoreRun.repeat(world, machine);
             return;
         }
         if (machine.data != null && isForeign(machine, machine.data)) {

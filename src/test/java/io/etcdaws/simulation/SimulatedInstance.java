@@ -8,10 +8,11 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.PeerUrl;
 import io.etcdaws.model.Witnesses;
+import io.etcdaws.restore.Restore;
 import io.etcdaws.rules.membership.Announcements;
 import io.etcdaws.rules.membership.Announcements.Rebalance;
 import io.etcdaws.rules.membership.Announcements.SpotAction;
-import java.time.Instant;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -69,18 +70,20 @@ final class SimulatedInstance {
 
     /** An operator's restore that runs here. */
     @Nullable
-    RestoreCommand restore;
+    RestoreRun restore;
 
     /** Whether the restore holds the lock. */
     boolean lockedByRestore;
 
-    /** The data that the restore has prepared but not yet put in place. */
+    /** The data directory as real files, once a restore has run here. */
     @Nullable
-    DataDisk prepared;
+    Path files;
 
-    /** Whether an unfinished restore has put its data in place. */
-    @Nullable
-    Instant placedAt;
+    /** The data that was set aside, the oldest first. */
+    final List<DataDisk> setAside = new ArrayList<>();
+
+    /** The restore that an operator has begun here, until it is done. */
+    Optional<Restore.Request> unfinished = Optional.empty();
 
     /** When etcd was last allowed to start, in milliseconds. */
     long allowedAt = VirtualTime.NEVER;

@@ -27,6 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -58,6 +60,8 @@ final class Simulation implements EtcdModel.Watcher {
     final HookModel hooks = new HookModel(this);
     final StoreModel store = new StoreModel(this);
     final Clients clients;
+    final RealFiles files = new RealFiles();
+    final MomentsAreExact moments;
     final Launcher launcher;
     final Coverage coverage;
     final Recovery recovery = new Recovery(this);
@@ -111,6 +115,7 @@ final class Simulation implements EtcdModel.Watcher {
         this.calls = new CallFaults(time, random);
         this.etcd = new EtcdModel(time, network, random, plan.version(), this);
         this.clients = new Clients(this, plan.seed());
+        this.moments = new MomentsAreExact(this);
         this.api = new EtcdApi(etcd);
         this.launcher = new Launcher(etcd, this::resolve);
     }
@@ -149,6 +154,7 @@ final class Simulation implements EtcdModel.Watcher {
             aws.machines().forEach(machine -> List.copyOf(machine.programs).forEach(Program::die));
             actors.clear();
             realThreads.run();
+            files.delete();
             coverage.schedules.increment();
         }
     }
@@ -157,6 +163,7 @@ final class Simulation implements EtcdModel.Watcher {
     void each(Consumer<Invariant> event) {
         try {
             invariants.forEach(event);
+            event.accept(moments);
         } catch (Violation found) {
             fail(found);
         }
@@ -330,6 +337,18 @@ final class Simulation implements EtcdModel.Watcher {
         }
     }
 
+    /** Runs an operator's command as a fiber. */
+    void startCommand(VirtualTime.Stoppable process, Callable<?> command) {
+        time.as(process, () -> {
+            CompletionStage<?> end = Threads.start("command", command).result();
+            end.whenComplete((result, failure) -> {
+                if (failure != null && !(failure instanceof Fibers.Killed)) {
+                    fail(new Violation("TheProgramNeverBreaks", failure + " at " + List.of(failure.getStackTrace())));
+                }
+            });
+        });
+    }
+
     void stop(Program program) {
         program.die();
         if (program.machine.programs.remove(program) && !program.isPeriodic()) {
@@ -439,7 +458,7 @@ final class Simulation implements EtcdModel.Watcher {
 
     void killPrograms(SimulatedInstance machine) {
         List.copyOf(machine.programs).forEach(this::stop);
-        Optional.ofNullable(machine.restore).ifPresent(RestoreCommand::kill);
+        Optional.ofNullable(machine.restore).ifPresent(RestoreRun::kill);
     }
 
     /** Kills all processes on a machine. */

@@ -102,6 +102,7 @@ record Step(long at, Kind kind, int who, int amount) {
         READDRESS,
         /**
          * An operator restores a snapshot on the machine; if the amount is odd, even in place of a cluster that serves.
+         * Half of those go back to a random moment. Above 25, the command is killed at a random step.
          */
         RESTORE,
         /**

@@ -1,0 +1,147 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.restore.RestorePlan;
+import io.etcdaws.rules.backup.Candidate;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.simulation.ClientHistory.Done;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A restore or an undo to any time or revision gives exactly the keys of that moment, or refuses. It checks the data that operators put in
+ * place, and asks for random moments where changes are recorded.
+ */
+final class MomentsAreExact extends Invariant {
+    private static final long MOST_BETWEEN_QUESTIONS = 60_000;
+
+    /** The program says that its result is this revision. {@code stored} is what the store had by then. */
+    record Answer(
+            String command, Question question, ClusterId cluster, long revision, String source, StoredDates stored) {
+        Answer(String command, Question question, Candidate data, StoredDates stored) {
+            this(
+                    command,
+                    question,
+                    data.version().cluster().orElseThrow(),
+                    data.version().revision(),
+                    data.name(),
+                    stored);
+        }
+    }
+
+    private final Simulation world;
+    private final ClientHistory history;
+    private final WrongMoments causes;
+    private final RandomGenerator random;
+    private final Map<ClusterId, Answer> planned = new HashMap<>();
+    private long nextQuestion;
+
+    MomentsAreExact(Simulation world) {
+        this.world = world;
+        this.history = new ClientHistory(world.clients.writes);
+        this.causes = new WrongMoments(world);
+        this.random = new SplittableRandom(~world.plan.seed());
+        this.nextQuestion = 20_000 + random.nextLong(MOST_BETWEEN_QUESTIONS / 2);
+    }
+
+    /** A time or a revision since the first write. */
+    Moment draw(RandomGenerator from) {
+        List<Done> done = history.acknowledged().toList();
+        if (done.isEmpty()) {
+            return Moment.LATEST;
+        }
+        Done write = done.get(from.nextInt(done.size()));
+        long since = Duration.between(done.get(0).at(), world.time.instant()).toMillis();
+        return from.nextInt(3) == 0
+                ? Moment.atRevision(write.revision())
+                : Moment.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
+    }
+
+    @Override
+    void observed(Program program, Observation seen) {
+        if (!world.plan.has(Plan.Option.SNAPSHOTS) || world.time.now() < nextQuestion || !program.isPeriodic()) {
+            return;
+        }
+        // Long schedules mostly wait, so the questions become rarer.
+        nextQuestion = world.time.now() + random.nextLong(Math.max(MOST_BETWEEN_QUESTIONS, world.time.now()));
+        Moment moment = draw(random);
+        if (!moment.isLatest() && seen.tag().flatMap(ClusterTag::restore).isEmpty()) {
+            new DryRun(world, program.machine, seen, moment).start();
+        }
+    }
+
+    /** A restore that an operator runs has made its data. */
+    void planned(Question question, RestorePlan.Begin plan) throws IOException {
+        ClusterId restored = MemberFiles.in(plan.directory()).restoredState().cluster();
+        if (plan.data().version().cluster().isPresent()) {
+            planned.put(restored, new Answer("restore, put in place", question, plan.data(), StoredDates.of(world)));
+        }
+    }
+
+    void placed(DataDisk data) {
+        Keys keys = Objects.requireNonNull(data.committed).state().keys();
+        Optional.ofNullable(planned.get(data.cluster))
+                .ifPresent(answer -> check(answer, new DatabaseImage(keys, data.wrongValues)));
+        history.restored(data.cluster, keys, world.time.instant());
+    }
+
+    void refused(String command, Moment moment, String why) {
+        world.note("checker", command + moment.asOption() + " refuses: " + RealFiles.withoutRandomNames(why));
+        count(command, MomentCounts.Outcome.REFUSED);
+    }
+
+    void check(Answer answer, DatabaseImage result) {
+        String gives = answer.command + answer.question.moment().asOption() + " gives revision " + answer.revision
+                + " of cluster " + answer.cluster;
+        world.note("checker", gives);
+        List<Mistake> mistakes = mistakesOf(answer, result);
+        for (Mistake mistake : mistakes) {
+            if (!world.excuses(Excuse.REVISIONS_REUSED, history.wentBack(answer.cluster))
+                    && !mistake.excused.getAsBoolean()) {
+                world.fail(violated(gives + ", but " + mistake.what));
+                return;
+            }
+        }
+        count(answer.command, mistakes.isEmpty() ? MomentCounts.Outcome.EXACT : MomentCounts.Outcome.EXCUSED);
+    }
+
+    private record Mistake(String what, BooleanSupplier excused) {}
+
+    private List<Mistake> mistakesOf(Answer answer, DatabaseImage result) {
+        List<Mistake> found = new ArrayList<>();
+        Moment moment = answer.question.moment();
+        Map<String, String> values = result.keys().values();
+        history.wrongKey(answer.cluster, moment.revision().orElse(answer.revision), values)
+                .ifPresent(key -> found.add(new Mistake(key + " is wrong in " + values, () -> false)));
+        if (moment.revision().orElse(answer.revision) != answer.revision) {
+            found.add(new Mistake("that is another revision", () -> false));
+        }
+        if (result.wrongValues() != 0) {
+            found.add(new Mistake("it has a member's wrong values", () -> causes.excuseWrongValues(answer)));
+        }
+        moment.time().ifPresent(time -> {
+            history.missing(answer.cluster, answer.revision, time)
+                    .ifPresent(write -> found.add(
+                            new Mistake("it lacks " + write, () -> causes.excuseMissing(answer, write, time))));
+            history.surplus(answer.cluster, answer.revision, time)
+                    .ifPresent(write ->
+                            found.add(new Mistake("it has " + write, () -> causes.excuseSurplus(answer, write, time))));
+        });
+        return found;
+    }
+
+    private void count(String command, MomentCounts.Outcome outcome) {
+        world.coverage.moments.count(command, world.plan.steps().isEmpty(), outcome);
+    }
+}

@@ -1,0 +1,201 @@
+package io.etcdaws.simulation;
+
+import io.etcdaws.Samples;
+import io.etcdaws.datadir.ReplaceableData;
+import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.etcd.MemberSnapshot;
+import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.Policy;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.restore.EtcdTool;
+import io.etcdaws.restore.Progress;
+import io.etcdaws.restore.Replay;
+import io.etcdaws.restore.Restore;
+import io.etcdaws.restore.Site;
+import io.etcdaws.rules.backup.Moment;
+import io.etcdaws.snapshot.SnapshotStore;
+import io.etcdaws.snapshot.Snapshots;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
+abstract class SimulatedSite implements Site {
+    final Simulation world;
+    final SimulatedInstance machine;
+    private final PrintStream terminal = new PrintStream(OutputStream.nullOutputStream());
+
+    SimulatedSite(Simulation world, SimulatedInstance machine) {
+        this.world = world;
+        this.machine = machine;
+    }
+
+    abstract SnapshotStore store();
+
+    /** Lets a step take that long. */
+    abstract void pass(long millis);
+
+    final Restore restore(Path directory, ReplaceableData data, Restore.Request request) {
+        EtcdTool tool = new EtcdTool(Path.of("etcdutl"), command -> {
+            pass(0);
+            return ToolsModel.etcdutl(command);
+        });
+        return new Restore(
+                this, tool, new Restore.Target(directory, data, Samples.policy(Policy.Role.MEMBER, false)), request);
+    }
+
+    /** With {@code --yes}. */
+    static Restore.Request request(String source, Moment until, boolean replace, boolean acceptsLoss) {
+        return new Restore.Request(source, Optional.empty(), until, replace, acceptsLoss, true, Duration.ofMinutes(2));
+    }
+
+    @Override
+    public Optional<Snapshots> snapshots(Observation seen) {
+        return Optional.of(Snapshots.of(store(), seen.group().name()))
+                .filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
+    }
+
+    @Override
+    public SnapshotStore store(URI location, Observation seen) {
+        return store();
+    }
+
+    @Override
+    public InputStream standardInput() {
+        return InputStream.nullInputStream();
+    }
+
+    @Override
+    public void requireMemory(long size) {}
+
+    @Override
+    public void serveInScratch(Path dataDirectory) {
+        pass(500);
+    }
+
+    @Override
+    public Replay replay(EtcdTool tool) {
+        return new Replay(tool, (directory, lastEntry, expected, hashAt) -> {
+            pass(500);
+            return ToolsModel.applyLog(directory, hashAt);
+        });
+    }
+
+    @Override
+    public void say(String line) {
+        pass(0);
+        world.note("restore", RealFiles.withoutRandomNames(line));
+    }
+
+    @Override
+    public Progress progress(String label) {
+        return new Progress(label, terminal, false);
+    }
+
+    @Override
+    public boolean confirm(String question) {
+        return true;
+    }
+
+    @Override
+    public Instant now() {
+        return world.time.instant().plusMillis(machine.wallAhead);
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        pass(time.toMillis());
+    }
+
+    @Override
+    public Map<Address, PeerState> probe(Set<Address> addresses) {
+        pass(5);
+        return addresses.stream()
+                .collect(Collectors.toMap(
+                        it -> it,
+                        it -> reaches(world.resolve(it))
+                                ? world.api.probe(world.resolve(it))
+                                : new PeerState.Silent("no answer")));
+    }
+
+    @Override
+    public OptionalLong revision(Address address) {
+        return etcdAt(address).stream()
+                .mapToLong(
+                        it -> it.disk.committed == null ? 1 : it.state().keys().revision())
+                .findAny();
+    }
+
+    @Override
+    public MemberSnapshot snapshotOf(Address address) {
+        SimulatedEtcd member = etcdAt(address)
+                .filter(SimulatedEtcd::serves)
+                .orElseThrow(() -> new EtcdException(EtcdException.Kind.TIMED_OUT, "no answer in time"));
+        return new MemberSnapshot(
+                member.disk.cluster,
+                member.self(),
+                member.disk.members(),
+                world.etcd.version.text,
+                member.state().keys().revision(),
+                EtcdStream.snapshot(member, Duration.ofMillis(200)));
+    }
+
+    private Optional<SimulatedEtcd> etcdAt(Address address) {
+        pass(5);
+        return world.etcd.at(world.resolve(address)).filter(it -> !it.frozen && reaches(it.address()));
+    }
+
+    private boolean reaches(Address to) {
+        return world.network.connected(machine.address, to)
+                && world.machineAt(to)
+                        .filter(it -> it.runs() && it.pausedUntil <= world.time.now())
+                        .isPresent();
+    }
+
+    @Override
+    public boolean tryLock() {
+        pass(0);
+        machine.lockedByRestore = machine.lockedBy == null;
+        return machine.lockedByRestore;
+    }
+
+    @Override
+    public void unlock() {
+        pass(0);
+        if (machine.lockedByRestore) {
+            machine.lockedByRestore = false;
+            world.startEtcdLater(machine);
+        }
+    }
+
+    @Override
+    public void endOldAlarms(Observation seen) {
+        pass(5);
+        world.api.alarm(false);
+    }
+
+    /** The tag arrives even if the process is killed meanwhile. */
+    @Override
+    public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
+        pass(0);
+        if (world.calls.tagRefused) {
+            throw new CommandFailed(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
+        }
+        long there = world.calls.awsLatency();
+        world.time.after(there, () -> world.aws.tag(tag.toString()));
+        pass(there + world.calls.awsLatency());
+    }
+}
