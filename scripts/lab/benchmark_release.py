@@ -1,4 +1,4 @@
-"""The row `release` of scripts/benchmark: this jar beside that of fb450a68, each with its own launcher."""
+"""The row `release` of scripts/benchmark: this jar beside that of e5468a21, each with its own launcher."""
 
 import argparse
 import os
@@ -14,7 +14,7 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Alternates the two in one-shot mode, and runs them at the same time in periodic mode."""
     instances = lab.group(3)
     lab.etcds(instances)
-    old = Path(os.environ["RELEASED_FB450A68"])
+    old = Path(os.environ["RELEASED_E5468A21"])
     launchers = {"reference": old / "scripts/etcd-aws", "program": LAUNCHER}
     jars = {"reference": old / "target/etcd-aws.jar", "program": JAR}
     rows = []
@@ -42,9 +42,9 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
             cpu = {kind: [1000 * program.cpu() / program.rounds()[0]] for kind, program in programs.items()}
             memory = {kind: [program.resident()] for kind, program in programs.items()}
         rows += [
-            compared(f"one-shot, wall time, JDK {name}", 1.1, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
-            compared(f"one-shot, memory, JDK {name}", 1.1, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
-            compared(f"periodic mode, CPU time per round, JDK {name}", 1.1, "program", cpu, "ms"),
-            compared(f"periodic mode, memory, JDK {name}", 1.1, "program", memory, "MB"),
+            compared(f"one-shot, wall time, JDK {name}", 1.05, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
+            compared(f"one-shot, memory, JDK {name}", 1.05, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
+            compared(f"periodic mode, CPU time per round, JDK {name}", 1.05, "program", cpu, "ms"),
+            compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
         ]
     return rows

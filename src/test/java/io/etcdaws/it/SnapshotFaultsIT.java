@@ -112,6 +112,39 @@ class SnapshotFaultsIT extends WholeProgramTest {
     }
 
     @Test
+    void roundsGoOnAcrossAReloadWhileTheBucketHangsAndDoctorNamesAJobThatFails(@TempDir Path directory)
+            throws IOException {
+        Path configuration = Files.writeString(
+                directory.resolve("etcd-aws.conf"), "etcd-aws.snapshot.location = \"s3://slow/etcd\"");
+        LabNode node = usingBucket(groupOf(1).node(0))
+                .without("ETCD_AWS_SNAPSHOT_LOCATION")
+                .knowingItsData();
+        node.with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378").with("ETCD_AWS_RECONCILE_INTERVAL", "1s");
+        node.decideAndStartEtcd();
+        node.start("--config", configuration.toString());
+        Awaitility.await("the request that hangs").until(requestHeld::isDone);
+
+        Path blocked = Files.createFile(directory.resolve("backup"));
+        Files.writeString(configuration, "etcd-aws.snapshot { location = \"file://" + blocked + "\", interval = 10s }");
+        String failure = "the job 'snapshot' has failed: ";
+        // Jobs only take up a new configuration after a round, and the request hangs for longer than this.
+        Awaitility.await("a round")
+                .atMost(Duration.ofSeconds(50))
+                .until(() ->
+                        status(node).contains("backups-failing") && status(node).contains(blocked.toString()));
+        Result doctor = node.run("doctor");
+        assertTrue(doctor.stdout().contains("FAIL  jobs: " + failure), doctor::toString);
+
+        Files.delete(blocked);
+        Awaitility.await("the end of the condition")
+                .until(() -> node.run("doctor").stdout().contains("ok    jobs: "));
+    }
+
+    private static String status(LabNode node) {
+        return EtcdGateway.management(node, "/status").orElseThrow().body();
+    }
+
+    @Test
     void namesTheSnapshotsOfAnEarlierGroupBeforeAClusterFormsAndInDoctor(@TempDir Path location) throws IOException {
         LabGroup group = groupOf(1);
         LabNode node = group.node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + location);

@@ -1,6 +1,7 @@
 package io.etcdaws.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -205,6 +207,41 @@ class SnapshotJobsTest {
         now = now.plus(Duration.ofMinutes(30));
         round();
         assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void aDrillThatIsCancelledIsNotNotedAsFailed() throws IOException {
+        round();
+        Snapshot saved = snapshots.find(snapshots.list().get(0)).orElseThrow();
+        List<String> written = new ArrayList<>();
+        store.create = written::add;
+        Drill cancelled = (in, snapshot, seen) -> {
+            Thread.currentThread().interrupt();
+            throw new CancellationException();
+        };
+
+        assertThrows(CancellationException.class, () -> snapshots.drill(saved, cancelled, observation()));
+
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of(), written);
+    }
+
+    @Test
+    void aReloadKeepsWhatIsKnownUnlessTheLocationChanges() throws IOException {
+        canBeRestored = false;
+        round();
+        jobs.reload();
+        round();
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(1, streams);
+
+        canBeRestored = true;
+        jobs.store = new FaultyStore(directory.resolve("other"));
+        jobs.variables.put("ETCD_AWS_SNAPSHOT_LOCATION", "file:///other");
+        jobs.reload();
+        round();
+        assertEquals(List.of(), jobs.kinds());
+        assertEquals(1, Snapshots.of(jobs.store, "etcd").list().size());
     }
 
     private void verdict(Verdict verdict, Optional<Instant> agreedAt) {

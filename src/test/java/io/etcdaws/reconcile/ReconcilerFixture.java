@@ -118,6 +118,17 @@ abstract class ReconcilerFixture {
 
     /** Starts a run; nobody has answered anything yet. */
     ActorRef<Reconciler.Command> spawn(Mode mode) {
+        runs.add(OneThread.KIT.spawn(reconciler(mode, RoundListener.NONE, new CompletableFuture<>() {
+            @Override
+            public boolean complete(RunResult outcome) {
+                outcomes.add(outcome);
+                return super.complete(outcome);
+            }
+        })));
+        return runs.get(runs.size() - 1);
+    }
+
+    Behavior<Reconciler.Command> reconciler(Mode mode, RoundListener other, CompletableFuture<RunResult> result) {
         Policy policy = Samples.policy(Role.MEMBER, mode == Mode.PERIODIC);
         ReconcileSettings settings = Defaults.RECONCILE
                 .with("mode", mode)
@@ -155,15 +166,8 @@ abstract class ReconcilerFixture {
                 clock,
                 pause -> pause,
                 new OpenConditions(),
-                listener);
-        runs.add(OneThread.KIT.spawn(Reconciler.create(services, policy, settings, new CompletableFuture<>() {
-            @Override
-            public boolean complete(RunResult outcome) {
-                outcomes.add(outcome);
-                return super.complete(outcome);
-            }
-        })));
-        return runs.get(runs.size() - 1);
+                RoundListener.all(List.of(listener, other)));
+        return Reconciler.create(services, policy, settings, result);
     }
 
     /** Starts a run and answers its metadata request. */

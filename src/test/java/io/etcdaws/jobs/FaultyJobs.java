@@ -1,0 +1,107 @@
+package io.etcdaws.jobs;
+
+import io.etcdaws.config.Settings;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.maintenance.OwnDisk;
+import io.etcdaws.peersfile.WitnessStore;
+import io.etcdaws.reconcile.MonotonicClock;
+import io.etcdaws.reconcile.OpenConditions;
+import io.etcdaws.snapshot.Drill;
+import io.etcdaws.snapshot.SnapshotStore;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The program's jobs, with a store, an etcd and a disk that hang or throw. What hangs ignores interrupts, as a lost NFS mount does. */
+public final class FaultyJobs implements AutoCloseable {
+    public final OpenConditions conditions = new OpenConditions();
+    public final Jobs jobs;
+
+    /** The threads that have met the fault. */
+    public final Set<Thread> caught = ConcurrentHashMap.newKeySet();
+
+    private final boolean hangs;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    public FaultyJobs(List<String> names, boolean hangs) {
+        this.hangs = hangs;
+        this.jobs = new Jobs(Jobs.ALL.stream()
+                .filter(entry -> names.contains(entry.name()))
+                .<Jobs.Entry<?>>map(this::alwaysDue)
+                .toList());
+    }
+
+    public static List<String> names() {
+        return Jobs.ALL.stream().map(Jobs.Entry::name).toList();
+    }
+
+    public JobParts parts(Settings settings, MonotonicClock clock) {
+        return new JobParts(
+                settings,
+                faulty(MaintenanceClient.class),
+                new BackupStore(seen -> faulty(SnapshotStore.class)),
+                faulty(Drill.class),
+                faulty(OwnDisk.class),
+                faulty(WitnessStore.class),
+                clock,
+                conditions,
+                (seen, intervention, outcome) -> {});
+    }
+
+    private <T> T faulty(Class<T> type) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    if (method.getName().equals("close")) {
+                        return null;
+                    }
+                    throw fault();
+                }));
+    }
+
+    private RuntimeException fault() {
+        caught.add(Thread.currentThread());
+        if (hangs) {
+            released.join();
+        }
+        return new IllegalStateException("broken");
+    }
+
+    /** A job that waits for another one's result gets work that meets the fault directly. */
+    private <S> Jobs.Entry<S> alwaysDue(Jobs.Entry<S> entry) {
+        return new Jobs.Entry<>(entry.name(), parts -> new Job<S>() {
+            private final Job<S> real = entry.create().apply(parts);
+
+            @Override
+            public S initial() {
+                return real.initial();
+            }
+
+            @Override
+            public Duration retryAfter() {
+                return real.retryAfter();
+            }
+
+            @Override
+            public S observed(S state, Occasion occasion) {
+                return real.observed(state, occasion);
+            }
+
+            @Override
+            public Optional<Work<S>> due(S state, Occasion occasion) {
+                return real.due(state, occasion)
+                        .or(() -> Work.when(true, Duration.ofMinutes(10), () -> {
+                            throw fault();
+                        }));
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        released.complete(null);
+    }
+}
