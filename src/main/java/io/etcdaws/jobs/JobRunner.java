@@ -5,6 +5,7 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
+import io.etcdaws.os.AtExit;
 import io.etcdaws.os.Threads;
 import java.time.Duration;
 import java.time.Instant;
@@ -178,8 +179,8 @@ final class JobRunner<S> extends AbstractBehavior<JobRunner.Command> {
     private void onWorkEnded() {
         Optional<CompletableFuture<UnaryOperator<S>>> ended =
                 work.map(Threads.Task::result).filter(CompletableFuture::isDone);
-        if (ended.isEmpty()) {
-            return; // It belonged to the last configuration.
+        if (ended.isEmpty() || AtExit.hasBegun()) {
+            return; // It belonged to the last configuration, or the end of the process has cancelled it.
         }
         work = Optional.empty();
         if (!stalled) {

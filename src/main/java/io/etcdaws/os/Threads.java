@@ -93,6 +93,11 @@ public final class Threads {
         return SCHEDULER.get().nanoTime();
     }
 
+    /** Whether this thread's work is cancelled, or the process ends. Any exception may follow from that. */
+    public static boolean isCancelled() {
+        return Thread.currentThread().isInterrupted() || AtExit.hasBegun();
+    }
+
     /** Measures the time from now on, with a monotonic clock. */
     public static Supplier<Duration> stopwatch() {
         Scheduler scheduler = SCHEDULER.get();

@@ -10,6 +10,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.SnapshotId;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.backup.Provenance;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -397,12 +397,10 @@ public final class Snapshots {
             String report = drill.run(this, snapshot, seen);
             note(snapshot.id(), DRILLED, report, List.of(DRILLED, FAILED));
             return report;
-        } catch (CancellationException e) {
-            throw e; // That says nothing about the snapshot.
         } catch (IOException | RuntimeException e) {
             try {
                 // A drill that was cancelled says nothing about the snapshot.
-                if (!Thread.currentThread().isInterrupted()) {
+                if (!Threads.isCancelled()) {
                     note(snapshot.id(), FAILED, String.valueOf(e.getMessage()), List.of(FAILED));
                 }
             } catch (IOException unnoted) {

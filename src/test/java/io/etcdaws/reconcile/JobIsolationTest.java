@@ -1,6 +1,5 @@
 package io.etcdaws.reconcile;
 
-import org.junit.jupiter.params.provider.Arguments;
 import static io.etcdaws.Samples.instance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,6 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** No job delays a round, a notice or a heartbeat. All actors run on the test's thread, so one that waited for a job would hang the test. */
