@@ -96,7 +96,7 @@ final class AuditCommand implements Change<AuditCommand.Plan> {
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws CommandFailed, InterruptedException {
+    public Report apply(Plan plan, Session session) throws CommandFailed {
         AwsClients aws = session.aws(new UnitEnvironment(session.environment()).awsSettings());
         AuditSender sender = new AuditSender(
                 aws,

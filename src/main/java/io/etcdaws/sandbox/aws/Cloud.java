@@ -4,8 +4,6 @@ import static io.etcdaws.sandbox.aws.CloudInstance.IN_SERVICE;
 import static io.etcdaws.sandbox.aws.CloudInstance.PENDING;
 import static io.etcdaws.sandbox.aws.CloudInstance.PENDING_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.RETURNING_WAIT;
-import static io.etcdaws.sandbox.aws.CloudInstance.ROOT_VOLUME_PROCEED;
-import static io.etcdaws.sandbox.aws.CloudInstance.ROOT_VOLUME_WAIT;
 import static io.etcdaws.sandbox.aws.CloudInstance.RUNNING;
 import static io.etcdaws.sandbox.aws.CloudInstance.SHUTTING_DOWN;
 import static io.etcdaws.sandbox.aws.CloudInstance.TERMINATED;
@@ -147,13 +145,9 @@ public final class Cloud {
         terminate(instance);
     }
 
-    /** Begins to terminate an instance. A load balancer drains its connections until {@link #drained}. */
+    /** Begins to terminate an instance. A load balancer drains its connections. */
     public synchronized void drain(String id) {
         move(known(id), TERMINATING, RUNNING);
-    }
-
-    public synchronized void drained(String id) {
-        terminate(known(id));
     }
 
     /** Returns an instance to the warm pool, through the terminate hook. */
@@ -164,11 +158,6 @@ public final class Cloud {
     /** Takes an instance out of the warm pool, or puts it back into service after its root volume was replaced. */
     public synchronized void resume(String id) {
         move(known(id), booted(), RUNNING);
-    }
-
-    /** Begins to replace the root volume of an instance, through the terminate hook. */
-    public synchronized void replaceRootVolume(String id) {
-        move(known(id), hooks ? ROOT_VOLUME_WAIT : ROOT_VOLUME_PROCEED, RUNNING);
     }
 
     /** Terminates an instance without its lifecycle hook. */
@@ -194,8 +183,6 @@ public final class Cloud {
             move(instance, IN_SERVICE, RUNNING);
         } else if (instance.lifecycle().equals(RETURNING_WAIT) && proceed) {
             move(instance, WARMED, RUNNING);
-        } else if (instance.lifecycle().equals(ROOT_VOLUME_WAIT) && proceed) {
-            move(instance, ROOT_VOLUME_PROCEED, RUNNING);
         } else {
             move(instance, TERMINATING_PROCEED, SHUTTING_DOWN);
         }
@@ -210,7 +197,7 @@ public final class Cloud {
         CloudInstance instance = known(id);
         String holding = switch (instance.lifecycle()) {
             case PENDING_WAIT -> LAUNCH_HOOK;
-            case TERMINATING_WAIT, RETURNING_WAIT, ROOT_VOLUME_WAIT -> TERMINATE_HOOK;
+            case TERMINATING_WAIT, RETURNING_WAIT -> TERMINATE_HOOK;
             default -> "";
         };
         if (!hook.equals(holding)) {

@@ -19,8 +19,6 @@ public record CloudInstance(int number, String address, String zone, String life
     static final String TERMINATING_PROCEED = "Terminating:Proceed";
     static final String RETURNING_WAIT = "Warmed:Pending:Wait";
     static final String WARMED = "Warmed:Running";
-    static final String ROOT_VOLUME_WAIT = "ReplacingRootVolume:Wait";
-    static final String ROOT_VOLUME_PROCEED = "ReplacingRootVolume:Proceed";
     static final String RUNNING = "running";
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
