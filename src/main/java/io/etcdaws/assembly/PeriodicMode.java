@@ -213,8 +213,10 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         if (!loaded.libraries().equals(settings.libraries())) {
             log.warn("changes outside the section etcd-aws require a restart");
         }
+        if (!loaded.log().equals(settings.log())) {
+            Logging.apply(loaded.log());
+        }
         settings = loaded;
-        Logging.apply(settings.log());
         run.tell(new Reconciler.Finish());
     }
 

@@ -191,7 +191,11 @@ final class Rounds {
     Behavior<Command> finish() {
         finishing = true;
         run.timers().cancel(TIMER);
-        return actionsUnderWay > 0 ? Behaviors.same() : endRun(new RunResult(ExitCode.DONE, "stopped"));
+        return isActing() ? Behaviors.same() : endRun(new RunResult(ExitCode.DONE, "stopped"));
+    }
+
+    private boolean isActing() {
+        return actionsUnderWay > 0;
     }
 
     boolean isFinishing() {

@@ -293,7 +293,9 @@ final class AwsModel {
         SimulatedInstance machine =
                 new SimulatedInstance(launched, address, "eu-central-1" + "abc".charAt(launched % 3));
         // No two machines agree on the time.
-        machine.wallAhead = world.random.nextLong(7_200_000) - 3_600_000;
+        long ahead = world.random.nextLong(7_200_000) - 3_600_000;
+        // A recorder dates the changes by its clock, so there a wrong one is a fault of its own.
+        machine.wallAhead = world.plan.has(Option.RECORDING) ? 0 : ahead;
         machine.inGroup = true;
         machines.put(machine.id, machine);
         changed();

@@ -16,7 +16,6 @@ import io.etcdaws.model.Node;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.Transition;
 import io.etcdaws.simulation.Plan.Option;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,23 +134,6 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     @Override
     public CompletionStage<Boolean> hasTerminateHook(Node node, String group) {
         return call("autoscaling:DescribeLifecycleHooks", () -> world.plan.has(Option.HOOKS), true);
-    }
-
-    /** Streams what this node's member has applied into the bucket. Its etcd must run until the end. */
-    CompletionStage<String> saveSnapshot() {
-        CompletableFuture<String> saved = new CompletableFuture<>();
-        SimulatedEtcd member = program.machine.etcd;
-        Entry applied = member == null || !member.serves() ? null : member.disk.committed;
-        program.deliverAfter(200 + world.random.nextLong(8_000), () -> {
-            if (applied == null || program.machine.etcd != member || world.calls.bucketFails) {
-                saved.completeExceptionally(new IOException("the snapshot is incomplete"));
-            } else {
-                world.note(program.machine.id.value(), "saves a snapshot at " + applied);
-                world.snapshots.add(applied);
-                saved.complete("saved");
-            }
-        });
-        return saved;
     }
 
     private CompletionStage<String> act(Supplier<String> action) {

@@ -87,6 +87,6 @@ final class BadData {
     }
 
     private static boolean hasOnlyNewWitnesses(SimulatedInstance machine) {
-        return machine.periodic().stream().anyMatch(program -> program.comparisons.isUndecided());
+        return machine.periodic().stream().anyMatch(program -> program.jobPorts.isUndecided());
     }
 }

@@ -56,6 +56,12 @@ final class Coverage {
         });
     }
 
+    void started(String thread) {
+        if (thread.startsWith("job-") || thread.equals("last-snapshot")) {
+            acted(thread);
+        }
+    }
+
     void acted(String what) {
         work.merge(what, 1L, Long::sum);
     }

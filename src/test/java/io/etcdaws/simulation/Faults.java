@@ -144,6 +144,17 @@ final class Faults {
                 }));
             case TAG_REFUSED -> disturbCalls(millis, calls -> calls.tagRefused = true);
             case BUCKET_FAILS -> disturbCalls(millis, calls -> calls.bucketFails = true);
+            case STORE_REFUSES -> disturbCalls(2 * millis, calls -> calls.bucketFails = true);
+            case SLOW_STORE,
+                    STORE_HANGS,
+                    LOSE_FILE,
+                    STORE_CLOCK_JUMP,
+                    WRONG_CLOCKS,
+                    CRASH_AT_STORE,
+                    COMPACT,
+                    RELOAD,
+                    FRAGMENT,
+                    SLOW_DISK -> new JobFaults(world).apply(step, machine);
             case DAMAGE, DIVERGE, SPOIL_DURING_REPLACEMENT, CORRUPT_ALARM ->
                 world.badData.apply(step, machine, machines.get((step.who() + 1) % machines.size()));
         }

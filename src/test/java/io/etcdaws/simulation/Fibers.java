@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ final class Fibers implements Threads.Scheduler, AutoCloseable {
         }
     }
 
+    /** Is told the name of each new fiber. */
+    Consumer<String> started = name -> {};
+
     private final VirtualTime time;
     private final List<Fiber> fibers = new ArrayList<>();
     private final Deque<Carrier> idle = new ArrayDeque<>();
@@ -43,6 +47,7 @@ final class Fibers implements Threads.Scheduler, AutoCloseable {
     public Runnable start(String name, Runnable work) {
         Fiber fiber = new Fiber(name, time.running(), Guard.asHere(work));
         fibers.add(fiber);
+        started.accept(name);
         fiber.wake(0);
         return () -> {
             fiber.interrupted = true;

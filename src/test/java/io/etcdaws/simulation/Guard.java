@@ -49,6 +49,12 @@ public enum Guard {
     REBUILD_NEEDS_PROOF("model.Agreement", "isProvenToDiffer", Permits.TRUE),
     PROBE_BEFORE_CHANGE("rules.membership.QuorumCheck", "objection", Permits.EMPTY),
     NO_CHANGE_AFTER_PAUSE("etcd.LockedChange", "tooOld", Permits.EMPTY),
+    RELOAD_WAITS_ONLY_FOR_ACTIONS("reconcile.Rounds", "isActing", Permits.TRUE),
+    SNAPSHOTS_BECOME_DUE("rules.backup.SnapshotListing", "isDue", Permits.FALSE),
+    SOME_NODE_RECORDS("rules.backup.RecorderTurn", "hasCome", Permits.FALSE),
+    RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING("changes.ClusterRecorder", "save", Permits.TRUE),
+    NEEDED_CHANGES_STAY("rules.backup.ChangeRetention", "needs", Permits.FALSE),
+    DEFRAGMENTATION_NEEDS_ALL_VOTERS("rules.maintenance.Defragmentation", "obstacle", Permits.EMPTY),
     ETCD_CHECKS_LEARNER("simulation.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */

@@ -71,6 +71,11 @@ abstract class Invariant {
     /** Some seconds have passed, whether or not a program runs. */
     void tick() {}
 
+    /** Whether the schedule must go on, because what was promised has yet to happen. */
+    boolean isPending() {
+        return false;
+    }
+
     void over() {}
 
     final Violation violated(String message) {

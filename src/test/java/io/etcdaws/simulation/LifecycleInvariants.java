@@ -93,7 +93,8 @@ record LifecycleInvariants(Simulation world) {
                             .noneMatch(other -> isApplied(other, written));
             boolean needed = world.plan.has(Option.SNAPSHOTS)
                     && !machine.holdsCopy()
-                    && world.snapshots.stream().noneMatch(snapshot -> snapshot.holds(written));
+                    && !new StoredBackup(world.store.files, written.state().cluster())
+                            .hasSnapshotWith(written.state().keys().revision());
             if (hasLastCopy && needed && !excusesLoss(machine, written)) {
                 throw violated(program + " gives up the last copy of " + written + " without a snapshot");
             }
@@ -111,7 +112,7 @@ record LifecycleInvariants(Simulation world) {
                                     || tag.restore().isPresent()))
                     || world.excusedBy.wrongAwsAnswer()
                     || world.excuses(
-                            Excuse.SNAPSHOT_BEHIND, world.plan.steps().size() > 1 && !world.snapshots.isEmpty());
+                            Excuse.SNAPSHOT_BEHIND, world.plan.steps().size() > 1 && world.store.hasLastSnapshot);
         }
 
         private static boolean isApplied(SimulatedInstance machine, Entry entry) {

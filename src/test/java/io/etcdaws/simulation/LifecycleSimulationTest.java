@@ -51,13 +51,13 @@ final class LifecycleSimulationTest {
 
     @Test
     void aShutdownSavesALastSnapshot() {
-        assertShows("saves a snapshot", List.of(Option.HOOKS, Option.SNAPSHOTS), step(Kind.SHUT_DOWN, 40));
+        assertShows("saved the last snapshot", List.of(Option.HOOKS, Option.SNAPSHOTS), step(Kind.SHUT_DOWN, 40));
     }
 
     @Test
     void aShutdownWaitsWhileTheBucketFails() {
         assertShows(
-                "saves a snapshot",
+                "saved the last snapshot",
                 List.of(Option.HOOKS, Option.SNAPSHOTS),
                 new Step(FORMED - 1, Kind.BUCKET_FAILS, 0, 80),
                 step(Kind.SHUT_DOWN, 100));

@@ -156,12 +156,6 @@ final class MaintenancePort extends EtcdPort implements MaintenanceClient {
         });
     }
 
-    @Override
-    public CompletionStage<Void> transferLeadership(Endpoint leader, MemberId target) {
-        world.coverage.acted("moved the leadership");
-        return super.transferLeadership(leader, target);
-    }
-
     /** A member writes to its log ten times a second. */
     @Override
     public CompletionStage<MemberMetrics> metrics(Endpoint of) {

@@ -70,7 +70,7 @@ final class MomentsAreExact extends Invariant {
 
     @Override
     void observed(Program program, Observation seen) {
-        if (!world.plan.has(Plan.Option.SNAPSHOTS) || world.time.now() < nextQuestion || !program.isPeriodic()) {
+        if (!world.plan.has(Plan.Option.RECORDING) || world.time.now() < nextQuestion || !program.isPeriodic()) {
             return;
         }
         // Long schedules mostly wait, so the questions become rarer.

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ public final class Mutant {
     private final List<Function<SplittableRandom, Step>> faults = new ArrayList<>();
     private Set<Guard> alsoOff = Set.of();
     private Set<Option> options = Set.of();
+    private Predicate<Violation> expected = any -> true;
     private int nodes = 3;
     private long lastFault;
     private long lasting = 45_000;
@@ -36,7 +38,7 @@ public final class Mutant {
             for (long seed = 1; seed <= seeds; seed++) {
                 Plan plan = mutant.plan(new SplittableRandom(seed));
                 Supplier<Optional<Violation>> run = () -> Simulation.run(plan, actors);
-                Optional<Violation> violation = Guard.without(off, run);
+                Optional<Violation> violation = Guard.without(off, run).filter(mutant.expected);
                 // A plan that also fails with the guard proves nothing about it.
                 if (violation.isPresent() && Guard.without(mutant.alsoOff, run).isEmpty()) {
                     return seed + " " + violation.get().getMessage();
@@ -158,6 +160,16 @@ public final class Mutant {
                         .nodes(1)
                         .with(Option.ONE_SHOT);
             case REBUILD_NEEDS_PROOF -> then(Kind.DIVERGE, 1, 0, 5_000);
+            case RELOAD_WAITS_ONLY_FOR_ACTIONS ->
+                then(Kind.STORE_HANGS, 0, 0, 20_000, 15).with(Option.RECORDING).caughtBy("RoundsGoOn");
+            case SNAPSHOTS_BECOME_DUE -> with(Option.SNAPSHOTS).caughtBy("BackupCatchesUp");
+            case SOME_NODE_RECORDS -> with(Option.RECORDING).caughtBy("BackupCatchesUp");
+            case RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING -> with(Option.RECORDING).caughtBy("NoJobBreaks");
+            case NEEDED_CHANGES_STAY -> with(Option.RECORDING).caughtBy("PruningKeepsTheWayBack");
+            case DEFRAGMENTATION_NEEDS_ALL_VOTERS ->
+                then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
+                        .then(Kind.FRAGMENT, 0, 10_000, 15_000)
+                        .caughtBy("DefragmentationKeepsQuorum");
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };
@@ -198,6 +210,11 @@ public final class Mutant {
 
     private Mutant with(Option... chosen) {
         options = Set.of(chosen);
+        return this;
+    }
+
+    private Mutant caughtBy(String invariant) {
+        expected = found -> found.invariant.equals(invariant);
         return this;
     }
 

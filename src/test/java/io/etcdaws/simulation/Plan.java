@@ -20,7 +20,13 @@ import java.util.TreeSet;
  * @param quietAt when all faults stop, in milliseconds
  */
 record Plan(long seed, int nodes, Version version, Set<Option> options, List<Step> steps, long quietAt) {
-    private static final List<Step.Kind> KINDS = List.of(Step.Kind.values());
+    private static final List<Step.Kind> KINDS = List.copyOf(EnumSet.range(Step.Kind.CRASH, Step.Kind.CORRUPT_ALARM));
+    private static final List<Step.Kind> KINDS_OF_JOBS = List.copyOf(EnumSet.complementOf(EnumSet.copyOf(KINDS)));
+    private static final int MOST_STEPS_OF_JOBS = 4;
+
+    /** Long enough for several snapshots, and to see that a disk is slow. */
+    private static final long SPREAD_OF_JOBS = 120_000;
+
     private static final List<Version> VERSIONS = List.of(Version.values());
     private static final int MOST_STEPS = 5;
     private static final long EARLY = 15_000;
@@ -50,7 +56,9 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         /** The desired capacity is in units, and each instance has several. */
         WEIGHTS(4),
         /** Snapshots have a location. */
-        SNAPSHOTS(2);
+        SNAPSHOTS(2),
+        /** The changes are recorded, too. That is slow to simulate. Only such a group gets the faults of the jobs. */
+        RECORDING(6);
 
         private final int oneIn;
 
@@ -68,6 +76,9 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         // An operator who installs the program beside a running etcd configures its data directory.
         if (options.contains(Option.DNS_NAMES)) {
             options.removeAll(Set.of(Option.STARTS_WITHOUT_DECISION, Option.DATA_DIRECTORY_UNKNOWN, Option.WARM_POOL));
+        }
+        if (options.contains(Option.RECORDING)) {
+            options.add(Option.SNAPSHOTS);
         }
         steps = steps.stream().sorted(Comparator.comparingLong(Step::at)).toList();
     }
@@ -88,7 +99,20 @@ record Plan(long seed, int nodes, Version version, Set<Option> options, List<Ste
         Version version = VERSIONS.get(random.nextInt(VERSIONS.size()));
         Set<Option> options = EnumSet.allOf(Option.class);
         options.removeIf(option -> random.nextInt(option.oneIn) != 0);
-        return new Plan(runSeed, nodes, version, options, steps, count == 0 ? EARLY : spread + AFTER);
+        long quietAt = count == 0 ? EARLY : spread + AFTER;
+        // Drawn last, so that a seed keeps its other faults when one is added here.
+        for (int left = options.contains(Option.RECORDING) ? random.nextInt(MOST_STEPS_OF_JOBS + 1) : 0;
+                left > 0;
+                left--) {
+            Step.Kind kind = KINDS_OF_JOBS.get(random.nextInt(KINDS_OF_JOBS.size()));
+            steps.add(new Step(
+                    random.nextLong(EARLY, SPREAD_OF_JOBS * 3 / 4),
+                    kind,
+                    random.nextInt(nodes),
+                    1 + random.nextInt(40)));
+            quietAt = SPREAD_OF_JOBS;
+        }
+        return new Plan(runSeed, nodes, version, options, steps, quietAt);
     }
 
     /** Whether the program can read etcd's data directory. */

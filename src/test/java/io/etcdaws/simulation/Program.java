@@ -1,6 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.Samples;
+import io.etcdaws.assembly.PeriodicMode;
 import io.etcdaws.assembly.SystemMonotonicClock;
 import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.GroupScanner;
@@ -16,10 +17,8 @@ import io.etcdaws.peersfile.PeersFileSettings;
 import io.etcdaws.peersfile.PeersFileWriter;
 import io.etcdaws.peersfile.StoredPeersFile;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.reconcile.LastSnapshots;
 import io.etcdaws.reconcile.MonotonicClock;
 import io.etcdaws.reconcile.Observer;
-import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.ReconcileSettings;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
@@ -49,7 +48,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running copy of the program, assembled as in {@code cli.Assembly} but with simulated HTTP and disk. After a crash
+ * One running copy of the program, assembled as in {@code assembly.Assembly} but with simulated HTTP and disk. After a crash
  * it receives nothing, but the requests it has sent are still delivered.
  */
 final class Program {
@@ -78,7 +77,7 @@ final class Program {
     private final VirtualTime.Stoppable process = new VirtualTime.Stoppable();
     private final ActorRef<?> actor;
     private final Map<String, Boolean> fittingFiles = new HashMap<>();
-    final Comparisons comparisons;
+    final JobPorts jobPorts;
     private boolean alive = true;
     private int callsUntilCrash = -1;
     private int callsUntilPause = -1;
@@ -89,6 +88,14 @@ final class Program {
 
     /** When the current or most recent round began. */
     long roundBegan;
+
+    /** When the last round ended. */
+    long roundEnded = VirtualTime.NEVER;
+
+    boolean inRound = true;
+
+    /** When it was told to reload; {@code Long.MAX_VALUE} once it runs with the new settings. */
+    long reloadedAt = Long.MAX_VALUE;
 
     /** Whether the file was in place before this round. */
     boolean settledBefore;
@@ -105,16 +112,30 @@ final class Program {
         this.world = world;
         this.machine = machine;
         this.mode = mode;
-        this.comparisons = new Comparisons(world, machine);
+
         this.startedAt = world.time.now();
+        this.roundBegan = startedAt;
         this.random = new SplittableRandom(world.random.nextLong());
         this.clock = new SystemMonotonicClock(this::wallClock, this::nanoTime);
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
-        Behavior<Reconciler.Command> reconciler =
-                Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
-        this.actor = world.actors.start(reconciler, process);
+        this.jobPorts = new JobPorts(world, this, clock);
+        this.actor = world.actors.start(
+                isPeriodic() ? jobPorts.periodicMode(this::reconciler, outcome) : reconciler(outcome), process);
         CompletionStage<RunResult> end = outcome;
         end.whenComplete(this::ended);
+    }
+
+    private Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> outcome) {
+        reloadedAt = Long.MAX_VALUE;
+        return Behaviors.setup(context -> Reconciler.create(services(context), policy(), settings(mode), outcome));
+    }
+
+    /** As after SIGHUP. */
+    void reload() {
+        deliver(() -> {
+            reloadedAt = world.time.now();
+            actor.<PeriodicMode.Command>unsafeUpcast().tell(new PeriodicMode.Reload());
+        });
     }
 
     private Reconciler.Services services(ActorContext<Reconciler.Command> context) {
@@ -135,15 +156,14 @@ final class Program {
                 aws,
                 context.spawn(PeersFileWriter.create(disk, FILE_SETTINGS), "peers-file-writer"),
                 Optional.empty(),
-                Optional.<LastSnapshots.Saver>of(seen -> aws.saveSnapshot())
-                        .filter(saver -> isPeriodic() && world.plan.has(Option.SNAPSHOTS)),
+                jobPorts.lastSnapshots(),
                 disk,
-                comparisons::agreement,
+                jobPorts.jobs::agreement,
                 Samples::endpoint,
                 Runnable::run,
                 clock,
                 this::jittered,
-                new OpenConditions(),
+                jobPorts.conditions,
                 new Listener());
     }
 
@@ -162,7 +182,7 @@ final class Program {
                         : Optional.empty());
     }
 
-    private static ReconcileSettings settings(Mode mode) {
+    static ReconcileSettings settings(Mode mode) {
         return Defaults.RECONCILE
                 .with("mode", mode)
                 .with("interval", INTERVAL)
@@ -314,6 +334,7 @@ final class Program {
         }
         alive = false;
         unlock();
+        world.actors.fibers.kill(process);
         world.ended(this, outcome);
     }
 
@@ -326,6 +347,7 @@ final class Program {
         @Override
         public void began(Instant at) {
             roundBegan = world.time.now();
+            inRound = true;
         }
 
         @Override
@@ -335,7 +357,9 @@ final class Program {
                 observed.accept(round.observation());
             } else if (alive && mode != Mode.PLAN) {
                 last = round;
-                round.observation().filter(seen -> isPeriodic()).ifPresent(comparisons::compare);
+                inRound = false;
+                roundEnded = world.time.now();
+                jobPorts.jobs.ended(round);
                 world.round(Program.this, round);
                 settledBefore = round.settled();
             }

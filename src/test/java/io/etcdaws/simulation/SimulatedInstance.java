@@ -118,6 +118,9 @@ final class SimulatedInstance {
     /** Whether writing the peers file fails. */
     boolean fileUnwritable;
 
+    /** Whether its disk has no room for a copy of the database. */
+    boolean shortOfRoom;
+
     /** Since when its disk is slow, in milliseconds. */
     long slowSince = Long.MAX_VALUE;
 

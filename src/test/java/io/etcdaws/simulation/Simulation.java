@@ -69,9 +69,6 @@ final class Simulation implements EtcdModel.Watcher {
     final BadData badData = new BadData(this);
     final List<InFlight> inFlight = new ArrayList<>();
 
-    /** What each snapshot in the bucket holds. */
-    final List<Entry> snapshots = new ArrayList<>();
-
     /** Clusters that operators have formed by mistake. */
     final Set<ClusterId> strays = new HashSet<>();
 
@@ -92,6 +89,7 @@ final class Simulation implements EtcdModel.Watcher {
                     new DataInvariants(this).all(),
                     new RebuildInvariants(this).all(),
                     new LifecycleInvariants(this).all(),
+                    new JobInvariants(this).all(),
                     new ProgressInvariants(this).all())
             .flatMap(List::stream)
             .toList();
@@ -186,6 +184,7 @@ final class Simulation implements EtcdModel.Watcher {
     }
 
     private void begin() {
+        actors.fibers.started = coverage::started;
         note("world", plan.describe());
         aws.begin(plan.nodes());
         plan.steps().forEach(step -> time.after(step.at(), () -> faults.apply(step)));
@@ -199,7 +198,10 @@ final class Simulation implements EtcdModel.Watcher {
                 : time.now() > plan.quietAt() + 40_000;
         // The need may have ended since the last round, for example with an election.
         needsOperator = needsOperator && recovery.needsOperator();
-        return quiet && (settled || needsOperator) && !recovery.isDueToServe();
+        return quiet
+                && (settled || needsOperator)
+                && invariants.stream().noneMatch(Invariant::isPending)
+                && !recovery.isDueToServe();
     }
 
     private void stopFaults() {

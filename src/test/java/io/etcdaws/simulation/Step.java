@@ -134,7 +134,35 @@ record Step(long at, Kind kind, int who, int amount) {
         /** The group takes the next instance out of service. That many seconds later, the data is damaged or, if that is odd, diverges. */
         SPOIL_DURING_REPLACEMENT,
         /** A value changes in the database, and etcd raises its alarm CORRUPT for four times that many seconds. */
-        CORRUPT_ALARM
+        CORRUPT_ALARM,
+
+        // The faults of the jobs.
+
+        /** The store refuses all calls for twice that many seconds. */
+        STORE_REFUSES,
+        /** For that many seconds, each call to the store takes a tenth of that. */
+        SLOW_STORE,
+        /** The store does not answer for three times that many seconds. If that is odd, all nodes reload their settings meanwhile. */
+        STORE_HANGS,
+        /** The store loses a file. */
+        LOSE_FILE,
+        /** The store's clock jumps forward or back by that many minutes. If 3 divides the amount, it jumps forward by days. */
+        STORE_CLOCK_JUMP,
+        /** The wall clocks of all nodes are ahead or behind by that many minutes, for that many seconds. */
+        WRONG_CLOCKS,
+        /** The program that makes one of the next calls to the store crashes. */
+        CRASH_AT_STORE,
+        /** A client compacts the history, up to one of the last revisions. */
+        COMPACT,
+        /** The settings change, and the program reloads them. */
+        RELOAD,
+        /**
+         * The databases are mostly unused space, and the leader's program restarts, so that it checks them. If 4 divides the amount,
+         * this machine's disk has no room for a copy for that many seconds.
+         */
+        FRAGMENT,
+        /** The leader's disk becomes slow. */
+        SLOW_DISK
     }
 
     @Override

@@ -10,7 +10,9 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Models the bucket. It has a clock of its own, and may refuse, be slow, or hang. */
 final class StoreModel {
@@ -19,11 +21,22 @@ final class StoreModel {
     /** How far its clock is ahead, in milliseconds. */
     long clockAhead;
 
+    private long skipped;
+
     /** How long each call takes, in milliseconds. */
     long delay;
 
     /** No call is answered before this moment. */
     long hangsUntil;
+
+    /** See {@link Step.Kind#CRASH_AT_STORE}. */
+    int callsUntilCrash = -1;
+
+    /** The names of the files that it has lost. */
+    final Set<String> lost = new TreeSet<>();
+
+    /** Whether a terminating node has saved a snapshot. */
+    boolean hasLastSnapshot;
 
     private final Simulation world;
 
@@ -33,6 +46,33 @@ final class StoreModel {
 
     Instant now() {
         return world.time.instant().plusMillis(clockAhead);
+    }
+
+    void jump(long millis) {
+        skipped += Math.max(0, millis);
+        clockAhead += millis;
+    }
+
+    /** The milliseconds that have passed for the retention. A clock that jumps forward cannot be told from time that passes. */
+    long age() {
+        return world.time.now() + skipped;
+    }
+
+    void lose(int number) {
+        if (!files.isEmpty()) {
+            String name = List.copyOf(files.keySet()).get(number % files.size());
+            world.note("store", "loses " + name);
+            files.remove(name);
+            lost.add(name);
+        }
+    }
+
+    SnapshotStore portOf(Program program) {
+        return port(() -> {
+            if (program.alive() && !world.quiet && callsUntilCrash-- == 0) {
+                world.crash(program);
+            }
+        });
     }
 
     /** The store as a fiber sees it. It runs {@code called} before each call, which may kill or pause the process. */

@@ -79,7 +79,7 @@ record WrongMoments(Simulation world) {
     }
 
     private boolean nodesHadWrongClocks() {
-        return world.plan.has(Step.Kind.CLOCK_JUMP);
+        return world.plan.has(Step.Kind.CLOCK_JUMP, Step.Kind.WRONG_CLOCKS);
     }
 
     /** The store may change while the program reads it. */
