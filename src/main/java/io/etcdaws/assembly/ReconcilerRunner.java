@@ -4,6 +4,7 @@ import io.etcdaws.config.Overrides;
 import io.etcdaws.config.Settings;
 import io.etcdaws.model.Describe;
 import io.etcdaws.os.AtExit;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -11,10 +12,7 @@ import io.etcdaws.reconcile.RunResult;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +64,7 @@ public final class ReconcilerRunner {
         } finally {
             removeHook(hook);
             system.terminate();
-            boolean stopped = completesWithin(TIME_TO_STOP, system.getWhenTerminated());
+            boolean stopped = Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP);
             log.debug("the actor system has stopped: {}", stopped);
             if (!stopped) {
                 log.warn("stopping with open connections after {}", Describe.duration(TIME_TO_STOP));
@@ -86,31 +84,17 @@ public final class ReconcilerRunner {
             ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) {
         log.info("stopping after a signal");
         system.tell(stop);
-        if (!completesWithin(TIME_TO_FINISH, result)) {
+        if (!Threads.endsWithin(result, TIME_TO_FINISH)) {
             log.warn(
                     "stopping before the current change has finished, after {}; the next run checks its result",
                     Describe.duration(TIME_TO_FINISH));
         }
         system.terminate();
-        completesWithin(TIME_TO_STOP_BY_SIGNAL, system.getWhenTerminated());
+        Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP_BY_SIGNAL);
         if (untilSignal) {
             AtExit.closeAll();
             // Java would exit with 143, which service managers treat as a failure.
             Runtime.getRuntime().halt(ExitCode.DONE.code());
-        }
-    }
-
-    private static boolean completesWithin(Duration time, CompletionStage<?> stage) {
-        try {
-            stage.toCompletableFuture().get(time.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

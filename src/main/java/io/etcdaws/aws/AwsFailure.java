@@ -1,6 +1,6 @@
 package io.etcdaws.aws;
 
-import java.util.Locale;
+import io.etcdaws.model.Describe;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -33,7 +33,7 @@ public final class AwsFailure extends RuntimeException {
 
         /** The name in metrics and alarms; must not change. */
         String outcome() {
-            return this == OTHER ? "failed" : name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return this == OTHER ? "failed" : Describe.name(this);
         }
     }
 

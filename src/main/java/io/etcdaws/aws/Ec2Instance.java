@@ -2,6 +2,7 @@ package io.etcdaws.aws;
 
 import io.etcdaws.aws.AwsSettings.IpFamily;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.InstanceState;
@@ -10,7 +11,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -50,8 +50,7 @@ record Ec2Instance(software.amazon.awssdk.services.ec2.model.Instance described,
         String name = described.state() == null ? null : described.state().nameAsString();
         return Stream.of(InstanceState.values())
                 .filter(state -> state != InstanceState.NOT_FOUND)
-                .filter(state ->
-                        state.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(name))
+                .filter(state -> Describe.name(state).equals(name))
                 .findFirst()
                 .orElse(InstanceState.RUNNING);
     }

@@ -26,7 +26,7 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
     OffloadedCredentials(ActorSystem<?> system, AwsSettings settings) {
 
         this.timeout = settings.callTimeout();
-        this.sts = PekkoSdkHttpClient.create(system, timeout, settings.network());
+        this.sts = new PekkoSdkHttpClient(system, timeout, settings.network());
         // By default, the chain reads the files once. An agent may write new credentials to them before the old ones
         // expire.
         this.chain = DefaultCredentialsProvider.builder()

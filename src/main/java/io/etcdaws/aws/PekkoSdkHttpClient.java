@@ -53,12 +53,8 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
 
     private final PooledHttp http;
 
-    private PekkoSdkHttpClient(PooledHttp http) {
-        this.http = http;
-    }
-
-    public static PekkoSdkHttpClient create(ActorSystem<?> system, Duration timeout, Network network) {
-        return new PekkoSdkHttpClient(new PooledHttp(system, timeout, network));
+    public PekkoSdkHttpClient(ActorSystem<?> system, Duration timeout, Network network) {
+        this.http = new PooledHttp(system, timeout, network);
     }
 
     /** Failures are {@link IOException}s that name the server. */

@@ -17,7 +17,7 @@ public final class SdkTransport {
 
     public SdkTransport(ActorSystem<?> system, AwsSettings settings, Duration requestTimeout) {
         this.executor = system.executionContext();
-        this.http = PekkoSdkHttpClient.create(system, requestTimeout, settings.network());
+        this.http = new PekkoSdkHttpClient(system, requestTimeout, settings.network());
         this.credentials = new OffloadedCredentials(system, settings);
     }
 

@@ -3,10 +3,10 @@ package io.etcdaws.commands;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.config.Settings;
+import io.etcdaws.management.ManagementServer;
 import io.etcdaws.model.Condition;
 import io.etcdaws.node.DirectHttp;
 import io.etcdaws.view.RecordingView;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -33,16 +33,12 @@ record PeriodicStatus(
     static Optional<PeriodicStatus> fetch(Settings settings) {
         try {
             return settings.managementAddress()
-                    .flatMap(address -> DirectHttp.fetch(statusUrl(address)).join())
+                    .flatMap(
+                            address -> DirectHttp.fetch("http://" + ManagementServer.formatAddress(address) + "/status")
+                                    .join())
                     .map(page -> new Gson().fromJson(page, PeriodicStatus.class));
         } catch (JsonParseException e) {
             return Optional.empty(); // another program listens there
         }
-    }
-
-    private static String statusUrl(InetSocketAddress address) {
-        String host = address.getHostString();
-        return "http://" + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
-                + address.getPort() + "/status";
     }
 }

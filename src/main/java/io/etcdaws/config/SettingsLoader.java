@@ -9,6 +9,7 @@ import io.etcdaws.config.Settings.LogPart;
 import io.etcdaws.config.Settings.SnapshotPart;
 import io.etcdaws.datadir.EtcdData.Origin;
 import io.etcdaws.etcd.EtcdSettings;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.Policy;
 import io.etcdaws.peersfile.ChangeCommand;
@@ -188,7 +189,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     }
 
     private String scheme(String key) {
-        return SettingsReader.spelling(reader.choice(key, Scheme.class));
+        return Describe.name(reader.choice(key, Scheme.class));
     }
 
     private void requireBoth(String one, String other) {

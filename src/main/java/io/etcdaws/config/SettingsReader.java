@@ -6,6 +6,7 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.Pem;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.files.TextFile;
+import io.etcdaws.model.Describe;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -119,18 +120,14 @@ public record SettingsReader(Config given, Config merged, List<String> warnings)
     }
 
     <E extends Enum<E>> E choice(String key, Class<E> type) {
-        Stream<String> allowed = Stream.of(type.getEnumConstants()).map(SettingsReader::spelling);
+        Stream<String> allowed = Stream.of(type.getEnumConstants()).map(Describe::name);
         return require(key, constant(type, value(key)), "one of " + String.join(", ", allowed.toList()));
     }
 
     public static <E extends Enum<E>> Optional<E> constant(Class<E> type, String text) {
         return Stream.of(type.getEnumConstants())
-                .filter(value -> spelling(value).equalsIgnoreCase(text))
+                .filter(value -> Describe.name(value).equalsIgnoreCase(text))
                 .findFirst();
-    }
-
-    static String spelling(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     Path path(String key) {

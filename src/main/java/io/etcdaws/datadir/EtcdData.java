@@ -241,7 +241,7 @@ public final class EtcdData implements ReplaceableData {
     }
 
     /** Reads in parts, because the file has no limit. */
-    private static boolean contains(Path file, String wanted) throws IOException {
+    static boolean contains(Path file, String wanted) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
             byte[] part = new byte[64 * LimitedFile.KIB];
             String text = "";

@@ -1,6 +1,7 @@
 package io.etcdaws.datadir;
 
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.os.Threads;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -11,9 +12,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -41,10 +39,10 @@ final class EtcdProcess {
             return false;
         }
         found.get().destroy();
-        if (!hasEnded(found.get())) {
+        if (!Threads.endsWithin(found.get().onExit(), TIME_TO_END)) {
             found.get().destroyForcibly();
         }
-        return hasEnded(found.get());
+        return Threads.endsWithin(found.get().onExit(), TIME_TO_END);
     }
 
     /** The options of that etcd, given as flags, variables or in a file. */
@@ -68,18 +66,6 @@ final class EtcdProcess {
             KEY.matcher(text).results().forEach(key -> options.add(key.group(1)));
         }
         return options;
-    }
-
-    private static boolean hasEnded(ProcessHandle process) {
-        try {
-            process.onExit().get(TIME_TO_END.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException | ExecutionException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private static Optional<ProcessHandle> find(Path log) {

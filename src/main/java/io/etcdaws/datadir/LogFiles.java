@@ -1,11 +1,10 @@
 package io.etcdaws.datadir;
 
+import io.etcdaws.files.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -18,12 +17,12 @@ final class LogFiles {
         List<Path> files = WriteAheadLog.in(from).files();
         Files.createDirectories(to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         for (Path file : files) {
-            sync(Files.copy(file, unfinished(file, to), StandardCopyOption.REPLACE_EXISTING));
+            AtomicFile.sync(Files.copy(file, unfinished(file, to), StandardCopyOption.REPLACE_EXISTING));
         }
         for (Path file : files) {
             Files.move(unfinished(file, to), to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
-        sync(to);
+        AtomicFile.sync(to);
     }
 
     /** Deletes only the log's own files, the newest last, because it tells whose data this was. */
@@ -36,11 +35,5 @@ final class LogFiles {
 
     private static Path unfinished(Path file, Path directory) {
         return directory.resolve(file.getFileName() + ".tmp");
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

@@ -1,8 +1,6 @@
 package io.etcdaws.datadir;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,21 +26,11 @@ final class UnusedDatabase {
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots)) {
             for (Path file : files) {
-                if (!file.endsWith("db") || Files.size(file) > MOST_BYTES || hasBucket(file)) {
+                if (!file.endsWith("db") || Files.size(file) > MOST_BYTES || EtcdData.contains(file, BUCKET)) {
                     return false;
                 }
             }
         }
         return true;
-    }
-
-    private static boolean hasBucket(Path database) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(database), 1 << 16)) {
-            int matched = 0;
-            for (int next = in.read(); next >= 0 && matched < BUCKET.length(); next = in.read()) {
-                matched = next == BUCKET.charAt(matched) ? matched + 1 : next == BUCKET.charAt(0) ? 1 : 0;
-            }
-            return matched == BUCKET.length();
-        }
     }
 }

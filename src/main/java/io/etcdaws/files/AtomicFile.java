@@ -1,6 +1,7 @@
 package io.etcdaws.files;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -20,18 +21,39 @@ import java.util.Set;
 public final class AtomicFile {
     private static final Set<PosixFilePermission> FILE_MODE = PosixFilePermissions.fromString("rw-r--r--");
 
+    /** Gives the new file its content and its permissions. Until then, only this user can read it. */
+    public interface Filler {
+        void fill(OutputStream content, Path temporary) throws IOException;
+    }
+
     private AtomicFile() {}
 
     /** Everybody may read the new file. */
     public static void replace(Path target, byte[] content) throws IOException {
-        Path temporary = createTemporary(target);
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            Channels.newOutputStream(channel).write(content);
+        replace(target, (out, temporary) -> {
+            out.write(content);
             Files.setPosixFilePermissions(temporary, FILE_MODE);
-            channel.force(true);
+        });
+    }
+
+    public static void replace(Path target, Filler filler) throws IOException {
+        Path temporary = createTemporary(target);
+        try {
+            // Closed first, because a program cannot start while it is open for writing.
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                filler.fill(Channels.newOutputStream(channel), temporary);
+                channel.force(true);
+            }
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);
+        }
+    }
+
+    /** Waits until a file, or the names in a directory, are on the disk. */
+    public static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
         }
     }
 

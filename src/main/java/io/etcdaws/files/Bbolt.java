@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Reads the two meta pages at the beginning of a bbolt file, which is etcd's database. */
 public final class Bbolt {
@@ -40,13 +39,6 @@ public final class Bbolt {
     public static boolean begins(byte[] head) {
         return head.length >= MAGIC_AT + Integer.BYTES
                 && ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt(MAGIC_AT) == MAGIC;
-    }
-
-    /** How many bytes the database uses, by its newer meta page; empty if both are damaged. A copied file may be longer. */
-    public static OptionalLong usedBytes(Path file) throws IOException {
-        return newerMeta(file)
-                .map(meta -> OptionalLong.of(meta.pages() * meta.pageBytes()))
-                .orElse(OptionalLong.empty());
     }
 
     public static Optional<Meta> newerMeta(Path file) throws IOException {

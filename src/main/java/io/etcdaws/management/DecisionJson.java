@@ -1,6 +1,7 @@
 package io.etcdaws.management;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.InitialCluster;
 import io.etcdaws.reconcile.OldNames;
 import io.etcdaws.rules.membership.Decision;
@@ -80,12 +81,12 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
 
     @Override
     public DecisionJson on(CompleteLifecycle complete) {
-        return with("transition", Json.name(complete.transition()));
+        return with("transition", Describe.name(complete.transition()));
     }
 
     @Override
     public DecisionJson on(HoldLifecycle hold) {
-        return with("transition", Json.name(hold.transition()))
+        return with("transition", Describe.name(hold.transition()))
                 .with("waitingFor", hold.waitingFor())
                 .with("fix", hold.fix());
     }
@@ -111,7 +112,7 @@ public final class DecisionJson implements Decision.Visitor<DecisionJson> {
     }
 
     private DecisionJson with(InitialCluster content) {
-        json.addProperty("initialClusterState", Json.name(content.state()));
+        json.addProperty("initialClusterState", Describe.name(content.state()));
         Stream<String> entries = content.entries().stream().map(String::valueOf);
         json.add("initialCluster", Json.tree(entries.toList()));
         return this;

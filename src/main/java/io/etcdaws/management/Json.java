@@ -5,12 +5,14 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
+import io.etcdaws.model.Describe;
 import java.time.Instant;
 import java.util.Locale;
 
 /** Writes records as JSON for programs. */
 public final class Json {
-    private static final JsonSerializer<Enum<?>> NAMES = (value, type, context) -> new JsonPrimitive(name(value));
+    private static final JsonSerializer<Enum<?>> NAMES =
+            (value, type, context) -> new JsonPrimitive(Describe.name(value));
     private static final JsonSerializer<Instant> MOMENTS =
             (moment, type, context) -> new JsonPrimitive(moment.toString());
 
@@ -22,10 +24,6 @@ public final class Json {
             .create();
 
     private Json() {}
-
-    static String name(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
 
     /** The type of a value, such as {@code write-peers-file}. */
     static String kind(Object value) {

@@ -130,7 +130,7 @@ public final class ManagementServer {
                 + ". Set management.address to a free host:port of this machine, or to off";
     }
 
-    private static String formatAddress(InetSocketAddress address) {
+    public static String formatAddress(InetSocketAddress address) {
         String host = address.getHostString();
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.Member;
@@ -69,7 +70,7 @@ public final class ObservationJson {
         json.addProperty("id", instance.id().value());
         instance.address().ifPresent(address -> json.addProperty("address", address.host()));
         instance.lifecycle().ifPresent(state -> json.addProperty("lifecycleState", state.apiName()));
-        json.addProperty("state", Json.name(instance.state()));
+        json.addProperty("state", Describe.name(instance.state()));
         json.addProperty("zone", instance.zone());
         json.addProperty("expected", instance.expected());
         return json;

@@ -3,6 +3,7 @@ package io.etcdaws.management;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Policy.Role;
@@ -182,7 +183,7 @@ public final class Status implements RoundListener {
         json.addProperty("now", now.toString());
         json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
         json.addProperty("version", version);
-        json.addProperty("role", Json.name(role));
+        json.addProperty("role", Describe.name(role));
         problem.ifPresent(it -> json.addProperty("configurationProblem", it));
         last.ifPresent(it -> json.add("round", lastRound(it)));
         observed.flatMap(Round::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));

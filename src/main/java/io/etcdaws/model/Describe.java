@@ -17,7 +17,7 @@ public final class Describe {
     /** What EC2 says about the instance of a member. */
     public static String sighting(Sighting sighting) {
         String instance = sighting.instance().map(InstanceId::toString).orElse("its instance");
-        String state = sighting.state() == InstanceState.NOT_FOUND ? "unknown to EC2" : lowerCase(sighting.state());
+        String state = sighting.state() == InstanceState.NOT_FOUND ? "unknown to EC2" : name(sighting.state());
         return instance + " is " + state + (sighting.inGroup() ? " and in the group" : " and not in the group")
                 + " (seen "
                 + (sighting.reads() <= 1 ? "once" : sighting.reads() + " times in " + duration(sighting.lasting()))
@@ -33,7 +33,7 @@ public final class Describe {
     /** The lifecycle state, and EC2's state unless the instance runs. */
     public static String states(Instance instance) {
         return instance.lifecycle().map(LifecycleState::apiName).orElse("not in the group")
-                + (instance.state() == InstanceState.RUNNING ? "" : ", " + lowerCase(instance.state()));
+                + (instance.state() == InstanceState.RUNNING ? "" : ", " + name(instance.state()));
     }
 
     /** The answer of each peer. */
@@ -148,8 +148,9 @@ public final class Describe {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String lowerCase(Enum<?> state) {
-        return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    /** A constant as settings, JSON and messages spell it, such as {@code shutting-down}. */
+    public static String name(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public static String megabytes(long bytes) {

@@ -1,14 +1,14 @@
 package io.etcdaws.node;
 
 import io.etcdaws.files.AtomicFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
@@ -54,7 +54,7 @@ public record Machine(Path root, Programs programs) {
             grant(target, access);
             return false;
         }
-        replace(target, access, temporary -> Files.write(temporary, content));
+        replace(target, access, new ByteArrayInputStream(content));
         return true;
     }
 
@@ -65,32 +65,19 @@ public record Machine(Path root, Programs programs) {
             grant(target, access);
             return false;
         }
-        replace(target, access, temporary -> {
-            try (var out = Files.newOutputStream(temporary)) {
-                Files.copy(content, out);
-            }
-        });
+        try (InputStream in = Files.newInputStream(content)) {
+            replace(target, access, in);
+        }
         return true;
     }
 
-    private interface Writer {
-        void fill(Path file) throws IOException;
-    }
-
     /** Nobody else can read the new file before it has its owner. */
-    private void replace(Path target, Access access, Writer writer) throws IOException {
+    private void replace(Path target, Access access, InputStream content) throws IOException {
         createDirectories(target.resolveSibling(""));
-        Path temporary = AtomicFile.createTemporary(target);
-        try {
-            writer.fill(temporary);
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+        AtomicFile.replace(target, (out, temporary) -> {
+            content.transferTo(out);
             grant(temporary, access);
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        });
     }
 
     /** Makes a symbolic link in one step, in place of any file. */

@@ -4,12 +4,10 @@ import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.FileTooLargeException;
 import io.etcdaws.files.LimitedFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -127,8 +125,8 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
 
     /** Makes the change survive a power failure. */
     private static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+        try {
+            AtomicFile.sync(directory);
         } catch (IOException e) {
             // Some file systems do not support this, or the directory is not readable.
             if (!WriteProblem.isUnsupportedSync(e)) {

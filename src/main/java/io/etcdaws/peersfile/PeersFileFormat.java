@@ -1,9 +1,9 @@
 package io.etcdaws.peersfile;
 
 import com.google.gson.JsonPrimitive;
+import io.etcdaws.model.Describe;
 import io.etcdaws.peersfile.PeersFileContent.Option;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,6 +69,6 @@ public enum PeersFileFormat {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Describe.name(this);
     }
 }

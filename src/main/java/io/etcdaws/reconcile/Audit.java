@@ -32,11 +32,6 @@ public record Audit(Instant at, Node who, ChangeMembership decision, ChangeOutco
         return decision.basis().members();
     }
 
-    /** The members after the change; those before it if their list is not known. */
-    public List<Member> after() {
-        return outcome instanceof Changed changed ? changed.after() : before();
-    }
-
     /** One line of JSON, with members as etcd lists them and ids as etcd logs them. */
     public String toJson() {
         return asJson().toString();

@@ -79,7 +79,7 @@ public final class Sandbox {
         this.commands = new CommandQueue(reporter, script);
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "sandbox");
         this.cloud = new Cloud(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
-        EmulatedAws aws = EmulatedAws.of(system, cloud);
+        EmulatedAws aws = new EmulatedAws(system, cloud);
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
         this.work = WorkDirectory.make(terminal.restoration());
         this.machines = new Machines(work, aws);

@@ -108,22 +108,14 @@ public final class ChangeFiles {
 
     /** Writes a file once. One that has its name has the same changes, and stays. */
     public void write(ChangeFile file, Content content) throws IOException {
-        create(file.toString(), content);
-    }
-
-    public void writeGap(ChangeFile gap, String reason) throws IOException {
-        createText(gap.toString(), reason);
-    }
-
-    private void createText(String name, String line) throws IOException {
-        create(name, to -> to.write((line + "\n").getBytes(StandardCharsets.UTF_8)));
-    }
-
-    private void create(String name, Content content) throws IOException {
-        try (SnapshotStore.Upload upload = store.create(directory + name)) {
+        try (SnapshotStore.Upload upload = store.create(directory + file)) {
             content.writeTo(upload);
             upload.commit();
         }
+    }
+
+    public void writeGap(ChangeFile gap, String reason) throws IOException {
+        store.writeText(directory + gap, reason + "\n");
     }
 
     /** Why the revisions of a gap were not recorded, for people. */
@@ -137,7 +129,7 @@ public final class ChangeFiles {
 
     /** The mark has the revisions in its name. */
     public void markSuspect(ChangeFile revisions) throws IOException {
-        createText(SUSPECT + revisions, Provenance.describeSuspect(revisions));
+        store.writeText(directory + SUSPECT + revisions, Provenance.describeSuspect(revisions) + "\n");
     }
 
     /** The marks that cover a revision above {@code after}, up to {@code last}. */

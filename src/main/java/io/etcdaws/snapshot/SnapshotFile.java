@@ -86,7 +86,9 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
 
     /** Without a checksum, only the database itself tells that it was cut between two pages. */
     private void requireWhole(String name) throws IOException {
-        long used = Bbolt.usedBytes(path)
+        // A copied file may be longer than its pages.
+        long used = Bbolt.newerMeta(path)
+                .map(meta -> meta.pages() * meta.pageBytes())
                 .orElseThrow(() -> new DamagedSnapshot(name, "the first pages of its database are corrupt"));
         if (size < used) {
             throw new DamagedSnapshot(name, "it is cut off after " + size + " of " + used + " bytes");

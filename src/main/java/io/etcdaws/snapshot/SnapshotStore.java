@@ -3,6 +3,7 @@ package io.etcdaws.snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
@@ -52,6 +53,14 @@ public interface SnapshotStore extends AutoCloseable {
 
     /** Starts to write a file, which nobody sees before {@link Upload#commit}. */
     Upload create(String name) throws IOException;
+
+    /** Returns false if the name is taken. */
+    default boolean writeText(String name, String text) throws IOException {
+        try (Upload file = create(name)) {
+            file.write(text.getBytes(StandardCharsets.UTF_8));
+            return file.commit();
+        }
+    }
 
     /**
      * Begins to write a file, discards it, and returns the store's time. That proves that files can be written, and

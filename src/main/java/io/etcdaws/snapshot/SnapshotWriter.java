@@ -1,7 +1,5 @@
 package io.etcdaws.snapshot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.snapshot.Snapshot.SnapshotMember;
@@ -86,7 +84,7 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
                 snapshots.marksBeforeRestore(),
                 snapshots.provenance().savedBy(member.from()));
         // If this fails, the data stays: the description may have arrived although its answer did not.
-        if (!writeText(id + Snapshots.DESCRIPTION, saved.toJson())) {
+        if (!store.writeText(prefix + id + Snapshots.DESCRIPTION, saved.toJson())) {
             // That description is left from other data.
             store.delete(prefix + id + Snapshots.DATA);
             return Optional.empty();
@@ -98,14 +96,6 @@ record SnapshotWriter(Snapshots snapshots, SnapshotStore store, String prefix, S
         try (ParallelGzip compressed = new ParallelGzip(to)) {
             data.transferTo(compressed);
             compressed.finish();
-        }
-    }
-
-    /** Returns false if the group has a file of that name. */
-    boolean writeText(String name, String text) throws IOException {
-        try (SnapshotStore.Upload file = store.create(prefix + name)) {
-            file.write(text.getBytes(UTF_8));
-            return file.commit();
         }
     }
 }

@@ -200,7 +200,8 @@ public final class Snapshots {
                 .map(Snapshot::id)
                 .toList();
         for (SnapshotId id : suspect) {
-            writer().writeText(SuspectMarks.nameOf(id), id + " is suspect, because " + Provenance.WHY_SUSPECT + "\n");
+            store.writeText(
+                    prefix + SuspectMarks.nameOf(id), id + " is suspect, because " + Provenance.WHY_SUSPECT + "\n");
         }
         return suspect;
     }
@@ -411,7 +412,7 @@ public final class Snapshots {
     }
 
     private void note(SnapshotId id, String kind, String text, List<String> replaced) throws IOException {
-        writer().writeText(id + kind, text + "\n");
+        store.writeText(prefix + id + kind, text + "\n");
         for (String ending : replaced) {
             for (SnapshotId old : ids(ending::equals).toList()) {
                 if (!(old.equals(id) && ending.equals(kind))) {

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
+import io.etcdaws.files.AtomicFile;
 import io.etcdaws.os.ChildProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -97,9 +98,7 @@ record ClassArchive(Path jar, Path file) {
         if (ChildProcess.run(silently(command), Duration.ofMinutes(30), "The next start tries again")
                         .exitCode()
                 == 0) {
-            try (FileChannel written = FileChannel.open(draft)) {
-                written.force(true);
-            }
+            AtomicFile.sync(draft);
             Files.move(draft, file);
         }
         Files.deleteIfExists(draft);

@@ -23,7 +23,7 @@ final class StandIn {
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "stand-in");
     private final Cloud cloud = new Cloud("group", "127.0.0", 1, InstantSource.system());
     private final CloudInstance instance = cloud.add();
-    private final EmulatedAws aws = EmulatedAws.of(system, cloud);
+    private final EmulatedAws aws = new EmulatedAws(system, cloud);
 
     /** Serves the AWS APIs over TLS, and returns the port. */
     int serveApis(Path store, String password) throws IOException, GeneralSecurityException {

@@ -31,7 +31,7 @@ import software.amazon.awssdk.http.async.SdkHttpContentPublisher;
 class PekkoSdkHttpClientTest extends HttpFixture {
     private static final Content UNKNOWN_LENGTH = new Content(ByteString.fromString("some bytes"), Optional.empty());
 
-    private PekkoSdkHttpClient client = PekkoSdkHttpClient.create(KIT.system(), TestSettings.TIMEOUT, Network.DIRECT);
+    private PekkoSdkHttpClient client = new PekkoSdkHttpClient(KIT.system(), TestSettings.TIMEOUT, Network.DIRECT);
 
     /** A response as the SDK receives it. */
     private static final class Response implements SdkAsyncHttpResponseHandler {
@@ -205,7 +205,7 @@ class PekkoSdkHttpClientTest extends HttpFixture {
 
     @Test
     void givesUpOnRequestsThatHangAndIsNotHeldUpByThem() {
-        client = PekkoSdkHttpClient.create(KIT.system(), Duration.ofMillis(600), Network.DIRECT);
+        client = new PekkoSdkHttpClient(KIT.system(), Duration.ofMillis(600), Network.DIRECT);
         server.on("POST /", request -> request.body().equals("x") ? ScriptedServer.HANG : ScriptedServer.text("fine"));
         for (int i = 0; i < 5; i++) {
             assertEquals("no answer from " + server.url() + " within 600 ms", assertUnreachable(server.url()));

@@ -42,7 +42,7 @@ final class DryRunTest {
     @BeforeEach
     void serve() throws IOException {
         Cloud cloud = new Cloud("etcd", "127.0.0", 1, InstantSource.system());
-        EmulatedAws aws = EmulatedAws.of(kit.system(), cloud);
+        EmulatedAws aws = new EmulatedAws(kit.system(), cloud);
         PROPERTIES.forEach(name -> System.setProperty(name, "none"));
         String apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         String metadata = aws.serveMetadata(cloud.add()).toCompletableFuture().join();

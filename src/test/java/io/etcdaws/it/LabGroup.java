@@ -39,7 +39,7 @@ final class LabGroup {
     LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
         int number = NUMBERS.getAndIncrement();
         this.cloud = new Cloud("etcd-" + number, Tools.network() + number, desired, InstantSource.system());
-        this.aws = EmulatedAws.of(SYSTEM, cloud);
+        this.aws = new EmulatedAws(SYSTEM, cloud);
         this.apis = aws.serveApis("127.0.0.1").toCompletableFuture().join();
         this.directory = directory;
         this.version = version;

@@ -64,7 +64,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         Audit audit = audits.get(0);
         assertEquals("2027", audit.at().toString().substring(0, 4));
         assertEquals(List.of(A, B, C), audit.before());
-        assertEquals(List.of(A, B), audit.after());
+        assertEquals(MembersJson.of(List.of(A, B)), audit.asJson().get("after"));
         assertEquals(SELF, audit.who());
     }
 

@@ -10,7 +10,6 @@ import io.etcdaws.rules.certificates.Storage;
 import io.etcdaws.rules.certificates.StoredValue;
 import io.etcdaws.rules.certificates.TlsSource;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,7 +49,7 @@ final class Store {
             case SECRET -> aws.getSecret(source);
             case PARAMETER -> unversioned(source, aws.getParameter(source));
             case BUCKET, SERVER -> unversioned(source, download(source));
-            case FILE -> unversioned(source, readFile(machine.path(absolute(source))));
+            case FILE -> unversioned(source, LimitedFile.readText(machine.path(absolute(source)), MAX_BYTES));
         };
     }
 
@@ -58,12 +57,8 @@ final class Store {
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
             Path file = Files.createFile(scratch.path().resolve("download.pem"));
             downloads.fetch(source.text(), file);
-            return readFile(file);
+            return LimitedFile.readText(file, MAX_BYTES);
         }
-    }
-
-    private static String readFile(Path file) throws IOException {
-        return new String(LimitedFile.readBytes(file, MAX_BYTES), StandardCharsets.UTF_8);
     }
 
     /** Replaces the value that was read. If another writer was first, its value stays. */

@@ -59,13 +59,9 @@ public final class EmulatedAws {
     private volatile Function<String, Outage> apiOutage = action -> Outage.NONE;
     private volatile Function<String, Outage> metadataOutage = instance -> Outage.NONE;
 
-    private EmulatedAws(ActorSystem<?> system, Cloud cloud) {
+    public EmulatedAws(ActorSystem<?> system, Cloud cloud) {
         this.system = system;
         this.cloud = cloud;
-    }
-
-    public static EmulatedAws of(ActorSystem<?> system, Cloud cloud) {
-        return new EmulatedAws(system, cloud);
     }
 
     /** Sets how calls of the APIs fail from now on, by action. */

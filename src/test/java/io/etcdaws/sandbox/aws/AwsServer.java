@@ -23,7 +23,7 @@ record AwsServer(Cloud cloud, EmulatedAws aws) {
         LoggerFactory.getILoggerFactory(); // before Pekko's threads use it
         Cloud cloud = new Cloud(arguments[0], arguments[1], Integer.parseInt(arguments[2]), InstantSource.system());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "aws");
-        AwsServer server = new AwsServer(cloud, EmulatedAws.of(system, cloud));
+        AwsServer server = new AwsServer(cloud, new EmulatedAws(system, cloud));
         try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 System.out.println(server.answer(line.split(" ", -1)));

@@ -26,11 +26,10 @@ class EmulatedAwsTest {
     private final ActorTestKit kit = ActorTestKit.create();
     private final StaticCredentialsProvider credentials =
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret"));
-    private final PekkoSdkHttpClient http =
-            PekkoSdkHttpClient.create(kit.system(), Duration.ofSeconds(5), Network.DIRECT);
+    private final PekkoSdkHttpClient http = new PekkoSdkHttpClient(kit.system(), Duration.ofSeconds(5), Network.DIRECT);
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private final Cloud cloud = new Cloud("a group & more", "127.77.9", 3, () -> now);
-    private final EmulatedAws aws = EmulatedAws.of(kit.system(), cloud);
+    private final EmulatedAws aws = new EmulatedAws(kit.system(), cloud);
     private final URI apis =
             URI.create(aws.serveApis("127.0.0.1").toCompletableFuture().join());
     private final AutoScalingAsyncClient autoScaling = AutoScalingAsyncClient.builder()
