@@ -126,14 +126,17 @@ public final class FakeChangeSource implements ChangeSource {
         private boolean stalled;
         private boolean waits;
         private boolean closed;
-        private Thread reader = Thread.currentThread();
+        /** It reads only the confirmation, and may end before the watch's own thread has begun. */
+        private final Thread opener = Thread.currentThread();
+
+        private Thread reader = opener;
 
         Answers(long first) {
             next = first;
         }
 
         boolean isRead() {
-            return closed || !reader.isAlive() || (waits && !hasNews());
+            return closed || (!reader.equals(opener) && !reader.isAlive()) || (waits && !hasNews());
         }
 
         private boolean hasNews() {
