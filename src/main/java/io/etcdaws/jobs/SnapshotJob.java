@@ -99,8 +99,9 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
 
     private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
-        SnapshotListing listing =
-                list(snapshots, known, Duration.between(parts.wallClock(), snapshots.now()), occasion);
+        Instant ofStore =
+                snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
+        SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
         return state -> isDue(listing, occasion) && turn(occasion).eligible()
                 ? new State(listing, true, state.saved(), state.problem(), state.backups())
                 : succeeded(listing, state.saved(), occasion);
@@ -121,9 +122,11 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
     private UnaryOperator<State> save(State before, Occasion occasion) throws IOException {
         Observation seen = occasion.seen();
         SnapshotListing known = before.listing();
-        Instant now = occasion.wallClock().plus(known.ahead());
+        Snapshots snapshots = parts.store().snapshots(seen);
+        Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
+        Instant here = parts.clock().instant();
         Instant name = SnapshotTurn.lastDue(now, interval());
-        if (known.isUpToDate(interval(), occasion.wallClock())) {
+        if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",
@@ -133,8 +136,8 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
         Optional<Instant> agreedAt = occasion.agreement()
                 .agreedAt()
                 .filter(at -> occasion.agreement().of().equals(seen.identity()))
-                .map(at -> now.minus(Duration.between(at, occasion.now())));
-        Snapshots snapshots = parts.store().snapshots(seen);
+                .map(at -> now.minus(Duration.between(at, here)));
+
         Optional<Snapshot> saved = snapshots
                 .from(Provenance.agreed(agreedAt))
                 .saveFrom(parts.client().changesOf(parts.own(seen))::snapshot, name, now);

@@ -4,10 +4,10 @@ import io.etcdaws.model.ClusterId;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Plan.Option;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 
 /** The jobs do their work, and no harm. */
 record JobInvariants(Simulation world) {
@@ -108,10 +108,10 @@ record JobInvariants(Simulation world) {
 
         private void check(ClusterId cluster, String file) {
             Map<String, byte[]> rest = new HashMap<>(world.store.files);
-            BitSet lost = new StoredBackup(rest, cluster).restorable();
-            int newest = lost.length() - 1;
+            NavigableSet<Long> lost = new StoredBackup(rest, cluster).restorable();
+            long newest = lost.isEmpty() ? 0 : lost.last();
             rest.remove(file);
-            lost.andNot(new StoredBackup(rest, cluster).restorable());
+            lost.removeAll(new StoredBackup(rest, cluster).restorable());
             long begin = world.store.age() - JobPorts.RETENTION.toMillis();
             boolean needed = lost.stream()
                     .anyMatch(revision -> revision == newest

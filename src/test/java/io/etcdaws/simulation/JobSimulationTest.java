@@ -27,7 +27,7 @@ final class JobSimulationTest {
         "RELOAD, 1, has .*drilled",
         "SLOW_STORE, 10, deletes .*changes",
         "STORE_REFUSES, 30, reports: the job 'snapshot' has failed",
-        "STORE_HANGS, 39, reports: .*changes",
+        "STORE_HANGS, 40, reports: .*changes",
         "STORE_CLOCK_JUMP, 39, deletes .*db.gz",
         "CRASH_AT_STORE, 3, the program crashes",
         "FRAGMENT, 1, defragments i-",
@@ -36,7 +36,7 @@ final class JobSimulationTest {
         "DIVERGE, 1, tried to distrust"
     })
     void theJobsReactToAFault(Kind kind, int amount, String expected) {
-        assertTells(expected, new Step(50_000, kind, 0, amount));
+        assertTells(expected, new Step(80_000, kind, 0, amount));
     }
 
     @Test
@@ -47,6 +47,11 @@ final class JobSimulationTest {
                 new Step(50_000, Kind.CRASH, 1, 30),
                 new Step(50_000, Kind.CRASH, 2, 30),
                 new Step(70_000, Kind.COMPACT, 0, 3));
+    }
+
+    @Test
+    void aSnapshotThatWaitedForTheStoreIsNotDatedAheadOfIt() {
+        assertTells("has .*T000240Z.json", new Step(50_000, Kind.STORE_HANGS, 0, 39));
     }
 
     @Test

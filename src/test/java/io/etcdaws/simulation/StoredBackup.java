@@ -3,10 +3,12 @@ package io.etcdaws.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcdaws.model.ClusterId;
-import java.util.BitSet;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** What the store holds of one cluster. It goes by the documented names of the files, and shares no code with the program. */
 final class StoredBackup {
@@ -14,18 +16,19 @@ final class StoredBackup {
     private static final Pattern CHANGES = Pattern.compile("/([0-9]+)_([0-9]+)_[^/]+\\.changes");
 
     /** The revisions of the snapshots that have both their files. */
-    final BitSet snapshots = new BitSet();
+    private final NavigableSet<Long> snapshots = new TreeSet<>();
 
-    private final BitSet recorded = new BitSet();
+    private final NavigableSet<Long> recorded = new TreeSet<>();
 
     StoredBackup(Map<String, byte[]> files, ClusterId cluster) {
         String directory = "/" + cluster + "/";
         files.keySet().stream().filter(name -> name.contains(directory)).forEach(name -> {
             Matcher changes = CHANGES.matcher(name);
             if (changes.find()) {
-                recorded.set(Integer.parseInt(changes.group(2)), Integer.parseInt(changes.group(1)) + 1);
+                LongStream.rangeClosed(Long.parseLong(changes.group(2)), Long.parseLong(changes.group(1)))
+                        .forEach(recorded::add);
             } else if (name.endsWith(".json") && files.containsKey(name.replace(".json", ".db.gz"))) {
-                snapshots.set(Integer.parseInt(REVISION.matcher(new String(files.get(name), UTF_8))
+                snapshots.add(Long.parseLong(REVISION.matcher(new String(files.get(name), UTF_8))
                         .results()
                         .findFirst()
                         .orElseThrow()
@@ -35,17 +38,21 @@ final class StoredBackup {
     }
 
     /** The revisions of the snapshots, and those to which recorded changes lead from there. */
-    BitSet restorable() {
-        BitSet restorable = new BitSet();
-        snapshots.stream().forEach(from -> restorable.set(from, recorded.nextClearBit(from + 1)));
+    NavigableSet<Long> restorable() {
+        NavigableSet<Long> restorable = new TreeSet<>(snapshots);
+        for (long revision : recorded) {
+            if (restorable.contains(revision - 1)) {
+                restorable.add(revision);
+            }
+        }
         return restorable;
     }
 
     boolean hasSnapshotWith(long revision) {
-        return snapshots.length() > revision;
+        return snapshots.ceiling(revision) != null;
     }
 
     boolean isRecordedUpTo(long revision) {
-        return recorded.length() > revision;
+        return recorded.ceiling(revision) != null;
     }
 }
