@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The snapshots and the recorded changes of a group that are no longer needed. Blocks. */
@@ -41,8 +42,9 @@ public final class Pruning {
     public Pruning(Snapshots snapshots, Duration retention, Instant now) throws IOException {
         this.snapshots = snapshots;
         this.catalog = snapshots.catalog();
+        Set<SnapshotId> withData = snapshots.dataFiles().keySet();
         List<SnapshotPoint> points = catalog.readable().stream()
-                .filter(it -> !it.isSuspect())
+                .filter(it -> !it.isSuspect() && withData.contains(it.id()))
                 .map(Snapshot::point)
                 .toList();
         for (ClusterId cluster : catalog.clusters()) {

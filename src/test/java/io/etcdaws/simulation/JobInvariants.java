@@ -118,7 +118,7 @@ record JobInvariants(Simulation world) {
                             || written.stream()
                                     .anyMatch(it ->
                                             it.cluster.equals(cluster) && it.revision == revision && it.at > begin));
-            if (needed) {
+            if (needed && !world.excuses(Excuse.PRUNED_EARLY, world.store.steppedBack && !lost.contains(newest))) {
                 throw violated("without " + file + ", the revisions " + lost + " cannot be restored");
             }
         }

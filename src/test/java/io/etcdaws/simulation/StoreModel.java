@@ -10,9 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Models the bucket. It has a clock of its own, and may refuse, be slow, or hang. */
 final class StoreModel {
@@ -32,8 +30,8 @@ final class StoreModel {
     /** See {@link Step.Kind#CRASH_AT_STORE}. */
     int callsUntilCrash = -1;
 
-    /** The names of the files that it has lost. */
-    final Set<String> lost = new TreeSet<>();
+    /** Whether its clock has ever stepped back. */
+    boolean steppedBack;
 
     /** Whether a terminating node has saved a snapshot. */
     boolean hasLastSnapshot;
@@ -49,6 +47,7 @@ final class StoreModel {
     }
 
     void jump(long millis) {
+        steppedBack |= millis < 0;
         skipped += Math.max(0, millis);
         clockAhead += millis;
     }
@@ -63,7 +62,6 @@ final class StoreModel {
             String name = List.copyOf(files.keySet()).get(number % files.size());
             world.note("store", "loses " + name);
             files.remove(name);
-            lost.add(name);
         }
     }
 

@@ -18,11 +18,12 @@ public final class MemoryStore implements SnapshotStore {
     public int listings;
     public boolean refusesToDelete;
 
-    /** Adds the description of a snapshot to the group {@code etcd}. */
+    /** Adds a snapshot with empty data to the group {@code etcd}. */
     public SnapshotId snapshot(ClusterId cluster, Instant named, Instant takenAt, long revision) {
         SnapshotId id = new SnapshotId(cluster, named);
         String description = new Snapshot(id, takenAt, revision, 0, "", "3.6.17", List.of()).toJson();
         files.put("etcd/" + id + ".json", description.getBytes(StandardCharsets.UTF_8));
+        files.put("etcd/" + id + ".db.gz", new byte[0]);
         return id;
     }
 

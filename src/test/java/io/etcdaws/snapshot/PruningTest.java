@@ -79,6 +79,16 @@ class PruningTest {
     }
 
     @Test
+    void aSnapshotWhoseDataIsLostReplacesNoChanges() throws IOException {
+        record(NEW, 1, 122);
+        store.files.remove("etcd/" + new SnapshotId(NEW, hour(48)) + ".db.gz");
+
+        prune(Duration.ofHours(70), hour(122));
+
+        assertEquals(range(43, 122), revisions(NEW));
+    }
+
+    @Test
     void anIdleClusterKeepsTheSnapshotsOfItsWindowToo() throws IOException {
         record(NEW, 1, 6);
         for (int n = 12; n <= 240; n += 6) {
