@@ -108,6 +108,7 @@ record JobInvariants(Simulation world) {
 
         private void check(ClusterId cluster, String file) {
             Map<String, byte[]> rest = new HashMap<>(world.store.files);
+            rest.keySet().removeAll(world.store.orphans);
             NavigableSet<Long> lost = new StoredBackup(rest, cluster).restorable();
             long newest = lost.isEmpty() ? 0 : lost.last();
             rest.remove(file);

@@ -9,7 +9,9 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Models the bucket. It has a clock of its own, and may refuse, be slow, or hang. */
@@ -36,6 +38,9 @@ final class StoreModel {
     /** Whether a terminating node has saved a snapshot. */
     boolean hasLastSnapshot;
 
+    /** The descriptions whose data is lost. Data that another node uploads under the same name does not match them. */
+    final Set<String> orphans = new HashSet<>();
+
     private final Simulation world;
 
     StoreModel(Simulation world) {
@@ -61,6 +66,9 @@ final class StoreModel {
         if (!files.isEmpty()) {
             String name = List.copyOf(files.keySet()).get(number % files.size());
             world.note("store", "loses " + name);
+            if (name.endsWith(".db.gz")) {
+                orphans.add(name.replace(".db.gz", ".json"));
+            }
             files.remove(name);
         }
     }
@@ -131,6 +139,7 @@ final class StoreModel {
                     gate.pass();
                     boolean isNew = files.putIfAbsent(name, content.toByteArray()) == null;
                     if (isNew) {
+                        orphans.remove(name);
                         world.note("store", "has " + name);
                     }
                     // The file stays even if the answer is lost.
