@@ -55,7 +55,7 @@ record StoredDates(Map<String, byte[]> files) {
     /** A revision is there twice if two nodes have recorded it. */
     Stream<Saved> changes(ClusterId cluster) {
         return of(cluster)
-                .filter(it -> it.getKey().endsWith(".changes"))
+                .filter(it -> it.getKey().endsWith(".changes") && !it.getKey().contains("/suspect-"))
                 .flatMap(it -> revisionsIn(it.getValue()).stream());
     }
 
