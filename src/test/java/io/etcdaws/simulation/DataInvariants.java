@@ -185,10 +185,23 @@ record DataInvariants(Simulation world) {
                         && disk.committed.state().keys().revision() > chosen.revision();
                 // With --replace, the operator gives up the data of nodes that hang.
                 boolean givenUp = wish.replace() && seen.peers().get(machine.address) instanceof PeerState.Silent;
-                if (newer && machine.runs() && !wanted && !givenUp && !world.excusedBy.beingOutside(machine)) {
+                if (newer
+                        && machine.runs()
+                        && !wanted
+                        && !givenUp
+                        && !world.excusedBy.beingOutside(machine)
+                        && !world.excuses(
+                                Excuse.WRITE_DURING_REPLACE, wish.replace() && isRecent(chosen.revision() + 1))) {
                     throw violated("the restore takes " + data + ", although " + machine + " has newer data");
                 }
             }
+        }
+
+        private boolean isRecent(long revision) {
+            return world.clients.writes.stream()
+                    .flatMap(it -> it.receipt().stream())
+                    .anyMatch(it -> it.revision() == revision
+                            && it.at().plusMillis(MAX_AGE).isAfter(world.time.instant()));
         }
     }
 

@@ -55,6 +55,10 @@ public enum Guard {
     RIVALS_ARE_SOUGHT_ONLY_AFTER_SAVING("changes.ClusterRecorder", "save", Permits.TRUE),
     NEEDED_CHANGES_STAY("rules.backup.ChangeRetention", "needs", Permits.FALSE),
     DEFRAGMENTATION_NEEDS_ALL_VOTERS("rules.maintenance.Defragmentation", "obstacle", Permits.EMPTY),
+    REPLAY_ENDS_AT_THE_MOMENT("rules.backup.Moment", "includes", Permits.TRUE),
+    RESTORE_TAKES_THE_CHANGES("rules.backup.DataChoice$Wish", "takesChanges", Permits.FALSE),
+    RESTORE_REFUSES_A_MISSING_FILE("rules.backup.DataChoice$Wish", "mayReplayInDoubt", Permits.TRUE),
+    UNDO_SKIPS_NO_REVISION("rules.backup.ChangeFile", "continues", Permits.TRUE),
     ETCD_CHECKS_LEARNER("simulation.ReconfigCheck", "hasCaughtUp", Permits.TRUE);
 
     /** The value that a guard returns to permit an action. */

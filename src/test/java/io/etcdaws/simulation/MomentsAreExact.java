@@ -107,6 +107,7 @@ final class MomentsAreExact extends Invariant {
         world.note("checker", gives);
         List<Mistake> mistakes = mistakesOf(answer, result);
         for (Mistake mistake : mistakes) {
+            world.note("checker", "wrong: " + gives + ", but " + mistake.what);
             if (!world.excuses(Excuse.REVISIONS_REUSED, history.wentBack(answer.cluster))
                     && !mistake.excused.getAsBoolean()) {
                 world.fail(violated(gives + ", but " + mistake.what));

@@ -170,6 +170,13 @@ public final class Mutant {
                 then(Kind.FREEZE_ETCD, 1, 0, 2_000, 40)
                         .then(Kind.FRAGMENT, 0, 10_000, 15_000)
                         .caughtBy("DefragmentationKeepsQuorum");
+            case REPLAY_ENDS_AT_THE_MOMENT, RESTORE_TAKES_THE_CHANGES ->
+                with(Option.RECORDING).caughtBy("MomentsAreExact");
+            case RESTORE_REFUSES_A_MISSING_FILE, UNDO_SKIPS_NO_REVISION ->
+                then(Kind.LOSE_FILE, 0, 5_000, 20_000, 1, 40)
+                        .then(Kind.LOSE_FILE, 0, 20_000, 45_000, 1, 40)
+                        .with(Option.RECORDING)
+                        .caughtBy("MomentsAreExact");
             case QUORUM_AFTER_PROMOTION, ETCD_CHECKS_LEARNER ->
                 throw new IllegalArgumentException("MutantsTest excludes " + guard);
         };
