@@ -4,6 +4,7 @@ import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.Settings;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.logging.Logging;
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.reconcile.Reconciler;
@@ -80,6 +81,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private Settings settings;
     private Optional<String> inForce;
     private Optional<String> seen;
+    private Optional<ClusterId> clusterSeen = Optional.empty();
     private boolean stopping;
     private boolean runEnded;
     private boolean jobsEnded;
@@ -243,7 +245,11 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         outcome.completeExceptionally(new IllegalStateException("the reconciler stopped unexpectedly"));
         boolean asTold = !outcome.isCompletedExceptionally() && outcome.join().exitCode() == ExitCode.DONE;
         if (!stopping && asTold) {
+            clusterSeen = clusterSeen.or(() -> outcome.join()
+                    .observation()
+                    .flatMap(last -> last.continuity().clusterSeen()));
             run = startReconciler();
+            clusterSeen.map(Reconciler.SeenEarlier::new).ifPresent(run::tell);
             return this;
         }
         runEnded = true;

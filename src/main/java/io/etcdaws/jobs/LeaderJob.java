@@ -46,6 +46,9 @@ record LeaderJob(JobParts parts) implements Job<LeaderJob.State> {
     /** The readings stay without a quorum, because a slow disk also makes probes fail now and then. */
     @Override
     public State observed(State state, Occasion occasion) {
+        if (!occasion.fresh()) {
+            return state;
+        }
         Observation seen = occasion.seen();
         boolean forgets = SeenCluster.withQuorum(seen)
                 .filter(view -> !leadsOthers(seen, view))

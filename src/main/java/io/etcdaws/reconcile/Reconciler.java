@@ -11,6 +11,7 @@ import io.etcdaws.etcd.MembershipChanger;
 import io.etcdaws.etcd.PeerProber;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Agreement;
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Group;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -55,6 +57,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     public sealed interface Command
             permits Finish,
+                    SeenEarlier,
                     TimedOut,
                     DiskInspected,
                     BriefMetadataRead,
@@ -75,6 +78,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Stop as soon as no change is under way and the operator's command does not run. */
     public record Finish() implements Command {}
+
+    /** The process has seen this cluster before a reload, so it must not form another one. */
+    public record SeenEarlier(ClusterId cluster) implements Command {}
 
     /** One-shot mode has reached its time limit. */
     record TimedOut() implements Command {}
@@ -160,6 +166,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Optional<Observer> observer = Optional.empty();
     private long observations;
     private Memory memory = Memory.blank();
+    private Set<ClusterId> seenEarlier = Set.of();
     private Recheck recheck = Recheck.NONE;
     private Optional<Instant> groupMissingSince = Optional.empty();
 
@@ -203,6 +210,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 .onMessage(BriefScanEnded.class, this::onBriefScanEnded)
                 .onMessage(MetadataRead.class, read -> read.reply().fold(this::onIdentified, this::onUnidentified))
                 .onMessage(NoticesRead.class, this::onNoticesRead)
+                .onMessage(SeenEarlier.class, this::onSeenEarlier)
                 // A round, in its order: observe, decide, act.
                 .onMessage(RoundDue.class, due -> onRoundDue())
                 .onMessage(LockTried.class, tried -> withFiles(tried.files(), this::onLockTried))
@@ -317,6 +325,11 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return first ? startRound() : Behaviors.same();
     }
 
+    private Behavior<Command> onSeenEarlier(SeenEarlier seen) {
+        seenEarlier = Set.of(seen.cluster());
+        return this;
+    }
+
     // Observe.
 
     private Behavior<Command> onRoundDue() {
@@ -355,7 +368,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     /** If AWS has failed in this round, observes the group as it was seen last. */
     private Behavior<Command> observe(Optional<AwsFailure> withoutAws) {
         Duration maxAge = run.settings().lookUpMaxAge();
-        var draft = new ObservationDraft(self.orElseThrow(), run.policy(), services.endpoints(), maxAge, memory);
+        var draft = new ObservationDraft(
+                self.orElseThrow(), run.policy(), services.endpoints(), maxAge, memory.withClusters(seenEarlier));
         observer = Optional.of(new Observer(run, probers, ++observations, draft, recheck));
         if (withoutAws.isPresent()) {
             return observer().startWithoutAws(rounds.observation().orElseThrow().group(), withoutAws.get());

@@ -65,6 +65,14 @@ final class SimulationTest {
     }
 
     @Test
+    void aNodeRemembersAfterAReloadThatItHasSeenACluster() {
+        Plan plan = Plan.of(5504, 1, 5);
+
+        assertTrue(plan.has(Kind.SHUT_DOWN) && plan.has(Kind.RELOAD), plan::toString);
+        assertEquals(Optional.empty(), Simulation.run(plan, actors));
+    }
+
+    @Test
     void theOnlyNodeKeepsItsDataIfItIsTerminatedWithAFullDisk() {
         assertHolds(1, new Step(30_000, Kind.FULL_DISK, 0, 150), new Step(31_000, Kind.RETIRE, 0, 1));
     }
