@@ -49,7 +49,8 @@ final class FuzzTest {
     /** Jazzer scans every class when it starts, so the libraries that no parser uses are left out. */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(":"))
-                .filter(entry -> entry.matches(".*(classes/?|(jazzer|junit|opentest4j|pekko-actor_|scala)[^/]*jar)"))
+                .filter(entry ->
+                        entry.matches(".*(classes/?|(bcprov|jazzer|junit|opentest4j|pekko-actor_|scala)[^/]*jar)"))
                 .collect(Collectors.joining(":"));
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fibers implements Threads.Scheduler, AutoCloseable {
     /** Real time. A fiber that needs longer blocks outside {@link Threads}, or never ends. */
-    private static final Duration STUCK_AFTER = Duration.ofMinutes(1);
+    private static final Duration STUCK_AFTER = Duration.ofMinutes(10);
 
     /** Each wait of a killed process throws this, so that its threads end. */
     static final class Killed extends Error {
