@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /** Now and then asks the member for the hash of its keys, with which a restore proves its result. */
@@ -41,13 +42,22 @@ final class Hashes {
                     })
                     .toCompletableFuture());
         }
-        if (asked.isEmpty() || !Threads.endsWithin(asked.get(), WAIT)) {
+        if (asked.isEmpty() || !arrives(asked.get())) {
             return Optional.empty();
         }
         Optional<RecordedHash> hash = asked.get().join();
         asked = Optional.empty();
         // Versions of etcd disagree about the hash of the revision at which they have compacted.
         return hash.filter(it -> it.compacted() < it.revision());
+    }
+
+    /** The caller has taken changes from the watch, and must keep them even if its work is cancelled. */
+    private static boolean arrives(CompletableFuture<?> hash) {
+        try {
+            return Threads.endsWithin(hash, WAIT);
+        } catch (CancellationException e) {
+            return false;
+        }
     }
 
     private void pauseAfter(Instant start) {

@@ -22,6 +22,7 @@ public final class FakeChangeSource implements ChangeSource {
     private static final int REVISIONS_PER_ANSWER = 1000;
 
     public boolean isDown;
+    public volatile Runnable beforeHash = () -> {};
     public long usersVersion;
     public volatile int keysPerRevision = 1;
 
@@ -102,6 +103,7 @@ public final class FakeChangeSource implements ChangeSource {
 
     @Override
     public CompletionStage<KeysHash> hash(long upTo) {
+        beforeHash.run();
         return CompletableFuture.failedFuture(new EtcdException(EtcdException.Kind.UNSUPPORTED, "no hash"));
     }
 

@@ -431,6 +431,20 @@ class RecordJobTest {
     }
 
     @Test
+    void workThatIsCancelledWhileItWaitsForAHashLeavesNoHole() throws IOException {
+        Program program = cluster.start("a");
+        etcd.beforeHash = () -> {
+            etcd.beforeHash = () -> {};
+            Thread.currentThread().interrupt();
+        };
+        long last = cluster.busy(1);
+
+        program.stop();
+
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
     void aReloadLosesNoChange() throws IOException {
         Program program = cluster.start("a");
         long before = cluster.busy(4);
