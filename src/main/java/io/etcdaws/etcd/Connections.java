@@ -87,6 +87,10 @@ final class Connections {
         token = Optional.of(accepted);
     }
 
+    void forgetToken() {
+        token = Optional.empty();
+    }
+
     /**
      * Uses another token in place of one that a member refused; empty if there is none. While etcd's key for tokens is
      * replaced, a member accepts either that of the old key or that of the new one.

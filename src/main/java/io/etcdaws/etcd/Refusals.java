@@ -79,6 +79,11 @@ final class Refusals {
                 || Stream.concat(NO_USER.stream(), OLD_TOKEN.stream()).anyMatch(message(reply)::contains);
     }
 
+    /** Whether a login was refused because none is needed. */
+    static boolean isAuthenticationOff(HttpReply reply) {
+        return !reply.ok() && message(reply).contains("authentication is not enabled");
+    }
+
     private static Kind kindOf(int status) {
         return switch (status) {
             case 401, 403 -> Kind.DENIED;

@@ -276,8 +276,7 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
                     }
                     // Nothing was done, so a retry is safe. No login in advance, because it needs a quorum.
                     if (conversation.login().isPresent()) {
-                        return logIn(conversation.login().get())
-                                .thenCompose(token -> post(path, request, Optional.of(token)));
+                        return logIn(conversation.login().get()).thenCompose(token -> post(path, request, token));
                     }
                     Optional<String> other = conversation.connections().replaceToken(first);
                     return other.isPresent() ? post(path, request, other) : completedFuture(reply);
@@ -295,18 +294,23 @@ record V3Api(Conversation conversation, String baseUrl, Dialect dialect) impleme
                             .handle((reply, failure) ->
                                     conversation.connections().token());
         }
-        return logIn(conversation.login().get()).thenApply(Optional::of).exceptionally(failure -> {
+        return logIn(conversation.login().get()).exceptionally(failure -> {
             // Without quorum nobody can log in, but a member still accepts a token that it knows.
             return Optional.of(conversation.connections().token().orElseThrow(() -> EtcdException.of(failure)));
         });
     }
 
-    private CompletionStage<String> logIn(Login as) {
+    /** Empty if authentication is off. etcd 3.4 then refuses the token of an earlier login. */
+    private CompletionStage<Optional<String>> logIn(Login as) {
         EtcdJson request = new EtcdJson().put("name", as.username()).put("password", as.password());
         return post("/auth/authenticate", request, Optional.empty()).thenApply(reply -> {
+            if (Refusals.isAuthenticationOff(reply)) {
+                conversation.connections().forgetToken();
+                return Optional.empty();
+            }
             String token = reply.orRefusal().json().text("token");
             conversation.connections().useToken(token);
-            return token;
+            return Optional.of(token);
         });
     }
 
