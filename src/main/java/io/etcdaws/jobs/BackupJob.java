@@ -6,7 +6,7 @@ import io.etcdaws.model.PeerState;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A job whose state is about the store. It begins anew when the settings of the backup change. */
+/** A job whose state is about the store. It begins anew with another store, or when the recording is switched on or off. */
 interface BackupJob<S> extends Job<S> {
     /** For listing the store, and for small files. */
     Duration STORE_DEADLINE = Duration.ofMinutes(10);
@@ -45,6 +45,10 @@ interface BackupJob<S> extends Job<S> {
     @Override
     default S reloaded(S state, Settings before) {
         Settings now = parts().settings();
-        return now.snapshots().equals(before.snapshots()) && now.changes().equals(before.changes()) ? state : initial();
+        boolean same = now.snapshots().location().equals(before.snapshots().location())
+                && now.snapshots().endpoint().equals(before.snapshots().endpoint())
+                && now.changes().interval().isPresent()
+                        == before.changes().interval().isPresent();
+        return same ? state : initial();
     }
 }

@@ -230,7 +230,9 @@ class SnapshotJobsTest {
     void aReloadKeepsWhatIsKnownUnlessTheLocationChanges() throws IOException {
         canBeRestored = false;
         round();
+        jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", "1h");
         jobs.reload();
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
         round();
         assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
         assertEquals(1, streams);

@@ -89,11 +89,11 @@ final class JobPorts implements OwnDisk, WitnessStore, JobReports {
         loads++;
         Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Option.SNAPSHOTS));
         Optional<Duration> recording = DEFAULTS.changes().interval().filter(it -> world.plan.has(Option.RECORDING));
+        // Another endpoint makes the jobs forget what they know about the store.
+        URI endpoint = URI.create("https://store-" + loads * (program.startedAt % 2));
         return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
-                .with("snapshots", new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.empty()))
-                .with(
-                        "changes",
-                        new Settings.ChangesPart(recording, RETENTION.plusMillis(loads * (program.startedAt % 2))))
+                .with("snapshots", new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint)))
+                .with("changes", new Settings.ChangesPart(recording, RETENTION))
                 .build();
     }
 
