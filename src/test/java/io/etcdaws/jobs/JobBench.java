@@ -43,6 +43,8 @@ final class JobBench implements JobReports {
     final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
     SnapshotStore store = new MemoryStore();
     MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
+    OwnDisk disk = answering(OwnDisk.class, Map.of());
+    WitnessStore witnesses = answering(WitnessStore.class, Map.of());
     Drill drill = (snapshots, snapshot, seen) -> "it is good";
     Optional<Backups> backups = Optional.empty();
     Optional<RecordingHealth> recording = Optional.empty();
@@ -72,8 +74,8 @@ final class JobBench implements JobReports {
                 client,
                 new BackupStore(seen -> store),
                 drill,
-                answering(OwnDisk.class, Map.of()),
-                answering(WitnessStore.class, Map.of()),
+                disk,
+                witnesses,
                 clock,
                 conditions,
                 this);
