@@ -127,13 +127,15 @@ public enum Guard {
         };
     }
 
-    /** Runs an action with these guards switched off in this thread. */
+    /** Runs an action with these guards switched off in this thread, and in the fibers that it starts. Earlier fibers keep theirs. */
     static <T> T without(Set<Guard> guards, Supplier<T> action) {
+        State before = STATE.get();
+        STATE.set(new State());
         STATE.get().off.addAll(guards);
         try {
             return action.get();
         } finally {
-            STATE.remove();
+            STATE.set(before);
         }
     }
 
