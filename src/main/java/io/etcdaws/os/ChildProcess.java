@@ -128,7 +128,7 @@ public final class ChildProcess implements Closeable {
     private static void cancelIfAsked() {
         AtExit.cancelIfBegun();
         if (Thread.currentThread().isInterrupted()) {
-            throw new CancellationException("the work was cancelled");
+            throw Threads.cancelled();
         }
     }
 
