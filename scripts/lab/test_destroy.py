@@ -57,6 +57,13 @@ class DestroyTest(OperatorTest):
         self.assertNotIn("is waiting", self.destroy("--snapshot-taken"))
         self.assertEqual(4, len(self.aws.snapshots))
 
+    def test_anEarlierQuickstartThatRecordsChangesEndsWithTheLastSnapshot(self) -> None:
+        stack = self.create("quickstart", RELEASES["e5468a21"])
+        said = self.destroy()
+        self.assertEqual(("DELETE_COMPLETE", 4), (stack.status, len(self.aws.snapshots)))
+        self.assertIn(f"the last snapshot is {self.aws.snapshots[-1]}\n", said)
+        self.assertNotIn("is waiting", said)
+
     def test_withoutBackupsItAsksForASnapshotAndAFailedDeletionCanBeRepeated(self) -> None:
         self.create(root=RELEASES["eee2aa00"])
         self.assert_refused("the stack has no backups: take a snapshot (etcdctl snapshot save etcd.db)")
