@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import boto3
 import moto.settings
@@ -159,6 +160,11 @@ class PermissionsTest(DirectoryTest):
         self.run_program("plan", "--timeout", "20s", PROXY_ASG=GROUP)
         self.assertEqual(actions_of(policy("proxy")), self.called)
 
+    def test_aPauseThatTheRoleMayNotStoreNamesThePermission(self) -> None:
+        self.enforce(without(policy("member"), "autoscaling:CreateOrUpdateTags"))
+        said = self.run_program("pause", ETCD_AWS_AWS_MAX_ATTEMPTS="2", code=AWS_FAILED)
+        self.assertRegex(said, "cannot pause the group: .* needs autoscaling:CreateOrUpdateTags")
+
     def test_periodicModeNeedsExactlyItsPolicy(self) -> None:
         self.enforce(policy("member"))
         with self.program() as log:
@@ -218,6 +224,13 @@ class PermissionsTest(DirectoryTest):
             wait_until(lambda: "recording the changes after" in log.read_text() and any(key.endswith(".json") for key in keys()), log.read_text)
             revision = json.loads(etcdctl("put", "key", "the last write", "-w", "json"))["header"]["revision"]
             wait_until(lambda: any(re.search(rf"/0*{revision}_.*\.changes$", key) for key in keys()), log.read_text)
+        allowed = policy("snapshots", "--bucket", bucket["Bucket"])
+        allowed["Statement"] += policy("member")["Statement"]
+        with mock.patch.dict(IAM.get_role("node").policies):
+            self.enforce(without(allowed, "s3:ListBucketVersions"))  # as the role of an earlier release
+            exported = self.run_program("snapshot", "export", f"s3://{bucket['Bucket']}/{GROUP}", f"{self.directory}/etcd.db")
+        self.assertRegex(exported, "Cannot check whether newer files of the backup were deleted: .*s3:ListBucketVersions")
+
         intact = datetime.now(UTC) + timedelta(seconds=1)
         wait_until(lambda: datetime.now(UTC) > intact, "the next second")
         for key in keys():

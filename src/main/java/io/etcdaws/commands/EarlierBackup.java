@@ -16,6 +16,7 @@ import io.etcdaws.restore.BackupUrl;
 import io.etcdaws.restore.Restore;
 import io.etcdaws.rules.backup.Candidate;
 import io.etcdaws.rules.backup.DataChoice;
+import io.etcdaws.rules.backup.SnapshotLoss;
 import io.etcdaws.snapshot.LostFiles;
 import io.etcdaws.snapshot.S3Versions;
 import io.etcdaws.snapshot.SnapshotStore;
@@ -89,39 +90,53 @@ record EarlierBackup(Session session) {
                         && request.asOf().isEmpty();
         DataChoice.Wish wish =
                 new DataChoice.Wish(false, request.until(), false, request.replace(), request.acceptsLoss());
-        if (wantsLatest
-                && !wish.mayReplayInDoubt(request.confirmed())
-                && inTime(this::withoutLatest).isPresent()) {
-            throw new CommandFailed(
-                    ExitCode.REFUSED,
-                    "the newest files of the backup are lost. Nothing was changed. To take " + chosen + " anyway, add "
-                            + DataChoice.ACCEPT_LOSS);
+        Optional<String> objection =
+                SnapshotLoss.objection(chosen, wantsLatest && isLatestKnownToBeLost(), wish, request.confirmed());
+        if (objection.isPresent()) {
+            throw new CommandFailed(ExitCode.REFUSED, objection.get());
         }
     }
 
-    private Optional<StoredGroup> withoutLatest() throws IOException {
+    /** Roles of earlier releases may not list versions, and some stores have none. A restore must work there, too. */
+    private boolean isLatestKnownToBeLost() {
+        try {
+            return inTime(this::isLatestLost);
+        } catch (IOException e) {
+            session.terminal()
+                    .errors()
+                    .println("Cannot check whether newer files of the backup were deleted: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean isLatestLost() throws IOException {
         for (StoredGroup group : groups()) {
             Optional<S3Versions> versions = group.store().versions();
             if (versions.isPresent() && new LostFiles(group, versions.get()).includeTheLatest()) {
-                return Optional.of(group);
+                return true;
             }
         }
-        return Optional.empty();
+        return false;
     }
 
     private Optional<String> hint() {
-        return inTime(this::search);
-    }
-
-    private static <T> Optional<T> inTime(Callable<Optional<T>> finding) {
-        Threads.Task<Optional<T>> search = Threads.start("lost-files", finding);
         try {
-            return Threads.endsWithin(search.result(), PATIENCE)
-                    ? search.result().join()
-                    : Optional.empty();
-        } catch (CompletionException e) {
+            return inTime(this::search);
+        } catch (IOException e) {
             log.debug("cannot list the versions of the backup", e); // Older roles may not. doctor says so.
             return Optional.empty();
+        }
+    }
+
+    private static <T> T inTime(Callable<T> finding) throws IOException {
+        Threads.Task<T> search = Threads.start("lost-files", finding);
+        try {
+            if (!Threads.endsWithin(search.result(), PATIENCE)) {
+                throw new IOException("the store has not listed their versions within " + PATIENCE.toSeconds() + " s");
+            }
+            return search.result().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } finally {
             search.cancel();
         }
