@@ -37,7 +37,7 @@ public record Examination(
             DAMAGED,
             /** The log ends before the database. That alone proves nothing, so the member stays. */
             SHORT_LOG,
-            /** The log is short, and etcd has exited because the leader knows that it was longer. */
+            /** etcd has exited because the leader knows that the log was longer. */
             LOST_ENTRIES,
             /** The keys have repeatedly differed from those of a majority that agrees. */
             DIFFERS

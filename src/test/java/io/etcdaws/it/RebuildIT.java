@@ -45,6 +45,32 @@ class RebuildIT extends WholeProgramTest {
     }
 
     @Test
+    void aMemberThatWasRestoredByHandWithItsOldIdsIsRebuilt() {
+        LiveGroup live = formed(groupOf(3).serving());
+        LabNode sick = live.follower();
+        live.mayLeave(sick.id());
+        Path snapshot = directory.resolve("snapshot.db");
+        Path restored = directory.resolve("restored");
+        sick.etcdctl("snapshot", "save", snapshot.toString()).succeeded();
+        Processes.run(
+                "%s snapshot restore %s --data-dir %s --name %s --initial-cluster %s --initial-advertise-peer-urls %s"
+                        .formatted(
+                                Etcd.CURRENT.binary("etcdutl"),
+                                snapshot,
+                                restored,
+                                sick.id(),
+                                LabGroup.initialCluster(live.running()),
+                                sick.peerUrl()));
+
+        whileStopped(
+                sick,
+                node -> Processes.run(
+                        "rm -r %s/member && mv %s/member %1$s".formatted(node.dataDirectory(), restored)));
+
+        assertRebuilt(live, sick, "it had acknowledged later entries");
+    }
+
+    @Test
     void aMemberWithAShortLogDoesNotVoteForOneThatLacksWrites() throws IOException {
         LiveGroup live = formed(groupOf(3));
         LabNode intact = live.leader();

@@ -28,6 +28,9 @@ final class DataDisk {
      */
     boolean rolledBack;
 
+    /** The last entry that a leader has missed in this log, although its member had acknowledged it. */
+    int missed;
+
     /** Whether the files are damaged, so that etcd exits at every start. */
     boolean damaged;
 
@@ -98,6 +101,10 @@ final class DataDisk {
 
     boolean hasLostEntries() {
         return hasShortLog() && acknowledgedApplied;
+    }
+
+    boolean lacksAcknowledgedEntries() {
+        return hasLostEntries() || missed > lastIndex();
     }
 
     int lastIndex() {

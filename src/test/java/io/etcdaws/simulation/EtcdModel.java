@@ -286,6 +286,7 @@ final class EtcdModel {
             return false;
         }
         if (matched(leader, follower) > follower.disk.lastIndex()) {
+            follower.disk.missed = matched(leader, follower);
             exit(follower, 2, "tocommit is out of range [lastIndex(" + follower.disk.lastIndex() + ")]");
             return true;
         }

@@ -269,7 +269,12 @@ final class Exploration {
                 node.file().isPresent() ? PeersFileState.CURRENT : PeersFileState.MISSING,
                 peers,
                 sightings,
-                node.settled() ? SETTLED : FIRST_ROUND);
+                node.settled() && !failsToStart(world, node) ? SETTLED : FIRST_ROUND);
+    }
+
+    /** Its unit then tries again, and each start begins with a new decision. */
+    private static boolean failsToStart(CoarseWorld world, CoarseNode node) {
+        return !node.running() && world.started(node).isEmpty();
     }
 
     private static Sighting sighting(CoarseWorld world, Member member) {

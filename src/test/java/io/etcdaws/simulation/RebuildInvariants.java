@@ -67,7 +67,7 @@ record RebuildInvariants(Simulation world) {
         @Override
         void sent(InFlight flight) {
             if (isRebuild(flight)
-                    && !flight.machine().hasData(BadData::isBad)
+                    && !flight.machine().hasData(data -> BadData.isBad(data) || data.lacksAcknowledgedEntries())
                     && !world.excuses(
                             Excuse.WRONG_MAJORITY, flight.machine().hasData(data -> unwarned.contains(data.self)))) {
                 throw violated(flight + " gives up good data");
@@ -85,7 +85,7 @@ record RebuildInvariants(Simulation world) {
             if (isRebuild(flight)) {
                 rebuilds.add(flight);
             }
-            if (flight.machine().hasData(data -> data.damaged || data.hasLostEntries())) {
+            if (flight.machine().hasData(data -> data.damaged || data.lacksAcknowledgedEntries())) {
                 ofUnusableData.add(flight);
             }
         }

@@ -145,8 +145,10 @@ public final class Conditions {
         add(
                 Kind.ETCD_EXITS,
                 "etcd on this node exits"
-                        + error.map(it -> " with the error \"" + it + "\"").orElse("") + ". " + finding
-                        + ", so its data is not touched",
+                        + error.map(it -> " with the error \"" + it + "\"").orElse("")
+                        + (data.content() == DataDirectory.Content.EMPTY
+                                ? ""
+                                : ". " + finding + ", so its data is not touched"),
                 "correct the cause; see journalctl -u etcd. If it is the data, see \"A member has bad data\" in docs/runbooks.md");
     }
 

@@ -63,18 +63,17 @@ public final class Damage {
             return Optional.of(Flaw.damage(
                     data.of(), "etcd cannot start with it: " + trial.get().detail()));
         }
-        if (!data.hasShortLog()) {
-            return Optional.empty();
+        String end = "the write-ahead log ends at entry " + data.logged()
+                + (data.hasShortLog() ? ", but the database has entry " + data.applied() : "");
+        if (hasLostEntries(data, error)) {
+            return Optional.of(new Flaw(
+                    Flaw.Kind.LOST_ENTRIES,
+                    data.of(),
+                    List.of(end, "etcd exits, because it had acknowledged later entries")));
         }
-        String gap =
-                "the write-ahead log ends at entry " + data.logged() + ", but the database has entry " + data.applied();
-        return Optional.of(
-                hasLostEntries(data, error)
-                        ? new Flaw(
-                                Flaw.Kind.LOST_ENTRIES,
-                                data.of(),
-                                List.of(gap, "etcd exits, because it had acknowledged later entries"))
-                        : new Flaw(Flaw.Kind.SHORT_LOG, data.of(), List.of(gap)));
+        return data.hasShortLog()
+                ? Optional.of(new Flaw(Flaw.Kind.SHORT_LOG, data.of(), List.of(end)))
+                : Optional.empty();
     }
 
     /** A scratch etcd cannot find that, because only the leader knows what this member has acknowledged. */

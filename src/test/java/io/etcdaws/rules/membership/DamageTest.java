@@ -38,12 +38,13 @@ class DamageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            9  | tocommit(12) is out of range [lastIndex(9)] |
+            9  | tocommit(12) is out of range [lastIndex(7)] |
+            9  | tocommit(12) is out of range [lastIndex(9)] | LOST_ENTRIES
             10 | address already in use                      | SHORT_LOG
             10 | tocommit(12) is out of range [lastIndex(7)] | SHORT_LOG
             10 | tocommit(12) is out of range [lastIndex(9)] | LOST_ENTRIES
             """)
-    void aShortLogIsOnlyDamageIfEtcdSaysSoAboutThisLog(long applied, String error, Flaw.@Nullable Kind kind) {
+    void entriesAreOnlyLostIfEtcdSaysSoAboutThisLog(long applied, String error, Flaw.@Nullable Kind kind) {
         StoppedData data = new StoppedData(OWN, 9, applied, "", false);
         assertEquals(
                 Optional.ofNullable(kind),
