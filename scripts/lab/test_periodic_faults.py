@@ -36,6 +36,31 @@ class FaultyNodeTest(SharedClusterTest):
         self.assertNotEqual(before[node.instance], after[node.instance])
         node.run("rm", "-r", "/var/lib/etcd/member.copied")
 
+    def test_aDamagedLogIsProvenWithinTheLimitsOfTheUnitAndRebuilt(self) -> None:
+        cluster = self.cluster
+        node, other, _ = cluster.nodes
+        before = cluster.members(other)[node.instance]
+        node.run("sh", "-ec", "systemctl stop etcd; printf damage | dd of=$(ls /var/lib/etcd/member/wal/*.wal) bs=1 seek=1000 conv=notrunc")
+        node.run("systemctl", "--no-block", "start", "etcd")
+        await_message(node, "Its member is removed, the data is set aside")
+        cluster.await_healthy()
+        self.assertNotEqual(before, cluster.members(other)[node.instance])
+        node.run("sh", "-ec", "rm -r /var/lib/etcd/member.old-*")
+
+    def test_anEtcdThatIgnoresThePeersFileIsStoppedAndItsFileIsNamed(self) -> None:
+        node = self.cluster.nodes[2]
+        own_unit = "/etc/systemd/system/etcd.service.d/own.conf"
+        ports = {"listen-client": 2379, "advertise-client": 2379, "listen-peer": 2380, "initial-advertise-peer": 2380}
+        urls = "".join(f"{name}-urls: http://127.0.0.1:{port}\n" for name, port in ports.items())
+        node.write(f"name: own\ndata-dir: /var/lib/etcd\n{urls}", "/etc/own.yaml")
+        node.write("[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd --config-file /etc/own.yaml\n", own_unit)
+        node.run("sh", "-ec", "systemctl daemon-reload; systemctl stop etcd; rm -r /var/lib/etcd/member; systemctl --no-block start etcd")
+        await_message(node, "gives it /etc/own.yaml. That file has no initial-cluster")
+        await_message(node, "which would accept writes beside the group's cluster")
+        self.assertEqual("", node.try_run("pgrep", "-x", "etcd"))
+        node.run("sh", "-ec", f"rm {own_unit} /etc/own.yaml; systemctl daemon-reload; rm -r /var/lib/etcd/member")
+        self.cluster.await_healthy()
+
     def test_aRemovedNodeRejoinsByItself(self) -> None:
         cluster = self.cluster
         other, node, _ = cluster.nodes
