@@ -194,6 +194,7 @@ record DataInvariants(Simulation world) {
                         && !wanted
                         && !givenUp
                         && !world.excusedBy.beingOutside(machine)
+                        && !world.excusedBy.movedData(machine)
                         && !world.excuses(
                                 Excuse.WRITE_DURING_REPLACE, wish.replace() && isRecent(chosen.revision() + 1))
                         && !world.excuses(

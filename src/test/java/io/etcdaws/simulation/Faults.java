@@ -58,7 +58,7 @@ final class Faults {
                 freeze(machine, millis);
             }
             case CLOCK_JUMP -> {
-                machine.wallAhead += (step.amount() % 4 < 2 ? 60 : -60) * millis;
+                machine.stepClock((step.amount() % 4 < 2 ? 60 : -60) * millis);
                 if (step.amount() % 2 == 1) {
                     List.copyOf(machine.programs).forEach(world::crash);
                 }

@@ -27,8 +27,8 @@ record JobFaults(Simulation world) {
             case STORE_CLOCK_JUMP -> store.jump(amount % 3 == 0 ? amount * DAY : jump);
             case WRONG_CLOCKS ->
                 world.machines().forEach(each -> {
-                    each.wallAhead += jump;
-                    after(millis, () -> each.wallAhead -= jump);
+                    each.stepClock(jump);
+                    after(millis, () -> each.stepClock(-jump));
                 });
             case CRASH_AT_STORE -> store.callsUntilCrash = amount;
             case COMPACT -> world.leader().ifPresent(leader -> compact(leader, amount % 3));

@@ -43,7 +43,7 @@ record RebuildInvariants(Simulation world) {
 
         @Override
         void ready(SimulatedEtcd process) {
-            noteWrongMajority(process.disk.wrongValues, process.state());
+            world.survivingDisks().forEach(disk -> noteWrongMajority(disk.wrongValues, process.state()));
         }
 
         /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */

@@ -119,6 +119,9 @@ final class SimulatedInstance {
     /** How far its wall clock is ahead, in milliseconds. */
     long wallAhead;
 
+    /** What {@link #wallAhead} was before each step of the clock. */
+    final List<Long> earlierWallAhead = new ArrayList<>();
+
     /** Why etcd fails here with any data. */
     Optional<StartFaults.Setup> brokenSetup = Optional.empty();
 
@@ -199,5 +202,10 @@ final class SimulatedInstance {
     @Override
     public String toString() {
         return id + " (" + address + ")";
+    }
+
+    void stepClock(long millis) {
+        earlierWallAhead.add(wallAhead);
+        wallAhead += millis;
     }
 }

@@ -16,11 +16,18 @@ record WrongMoments(Simulation world) {
         boolean inTransit = write.cluster().equals(answer.cluster())
                 && stores(answer)
                         .flatMap(it -> it.changes(write.cluster()))
-                        .anyMatch(it -> it.revision() == answer.revision() + 1
-                                && it.at().isAfter(time)
-                                && !it.at().isAfter(latest));
+                        .filter(it -> it.revision() == answer.revision() + 1)
+                        .flatMap(it -> trueTimes(it.at()))
+                        .anyMatch(at -> at.isAfter(time) && !at.isAfter(latest));
         return world.excuses(Excuse.WRITE_IN_TRANSIT, inTransit)
                 || world.excuses(Excuse.BOTH_CLOCKS_WRONG, world.store.wasAheadWithNode);
+    }
+
+    /** The recorder's clock may have been wrong. */
+    private Stream<Instant> trueTimes(Instant stored) {
+        return world.machines().stream()
+                .flatMap(it -> Stream.concat(Stream.of(it.wallAhead), it.earlierWallAhead.stream()))
+                .map(stored::minusMillis);
     }
 
     boolean excuseSurplus() {
