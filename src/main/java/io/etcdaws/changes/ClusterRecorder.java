@@ -4,6 +4,7 @@ import io.etcdaws.etcd.ChangeSource;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.Retry;
 import io.etcdaws.rules.backup.Backlog;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.backup.RecorderState;
@@ -26,6 +27,7 @@ public final class ClusterRecorder {
     /** After a takeover, the store is already behind. */
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
 
+    private static final Duration FOR_LAST_CHANGES = Duration.ofMillis(500);
     private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
 
     private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
@@ -259,14 +261,28 @@ public final class ClusterRecorder {
         return sightings.since(saved.revision());
     }
 
-    /** Saves what was received, before the process or its configuration ends. */
+    /** Saves all that the member has, before the process or its configuration ends. */
     public void finish(ChangeSource member, RecorderTurn turn) throws IOException {
         try {
             if (recording.isPresent() && !turn.differs()) {
+                // The member may hang, so it is asked only after a first save.
+                save(recording.get(), member, turn);
+                awaitWatch(recording.get(), member);
                 save(recording.get(), member, turn);
             }
         } finally {
             close();
+        }
+    }
+
+    /** A client gets its answer before the watch has sent the change. */
+    private static void awaitWatch(WatchReader watch, ChangeSource member) {
+        long last = member.position().revision();
+        Retry retry = Retry.within(FOR_LAST_CHANGES, Duration.ofMillis(10));
+        while (watch.received() < last) {
+            if (!retry.pause()) {
+                return;
+            }
         }
     }
 

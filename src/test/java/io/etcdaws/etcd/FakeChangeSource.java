@@ -25,6 +25,7 @@ public final class FakeChangeSource implements ChangeSource {
     public boolean isDown;
     public boolean isCutOff;
     public volatile Runnable beforeHash = () -> {};
+    public volatile Runnable beforePosition = () -> {};
     public long usersVersion;
     public long bytesInUse;
     public volatile long lease;
@@ -84,6 +85,7 @@ public final class FakeChangeSource implements ChangeSource {
 
     @Override
     public synchronized Position position() {
+        beforePosition.run();
         if (isDown) {
             throw new EtcdException(EtcdException.Kind.CONNECTION_REFUSED, "connection refused");
         }

@@ -448,6 +448,19 @@ class RecordJobTest {
     }
 
     @Test
+    void aPlannedStopWaitsForAChangeThatIsOnItsWay() throws IOException {
+        Program program = cluster.start("a");
+        cluster.busy(3);
+        etcd.allowBytes(0);
+        long last = etcd.write(1);
+        etcd.beforePosition = () -> etcd.allowBytes(Long.MAX_VALUE);
+
+        program.stop();
+
+        assertEquals(last, cluster.restorableFrom(1));
+    }
+
+    @Test
     void aPlannedStopSavesTheFileThatTheStoreRefusedAndAllAfterIt() throws IOException {
         Program program = cluster.start("a");
         cluster.busy(3);
