@@ -1,9 +1,9 @@
 package io.etcdaws.assembly;
 
 import io.etcdaws.datadir.EtcdData;
-import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.EtcdConfigFile;
@@ -14,7 +14,6 @@ import io.etcdaws.peersfile.StartLock;
 import io.etcdaws.peersfile.StoredPeersFile;
 import io.etcdaws.rules.membership.BootstrapId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +70,8 @@ final class ConfigFileSearch {
         String prefix = own.cluster() + " ";
         Optional<List<Path>> given = data.configurationFilesOfEtcd();
         if (given.isEmpty()) {
-            return LimitedFile.readText(note, 64 * LimitedFile.KIB)
+            return new SharedFile(note)
+                    .readText(64 * LimitedFile.KIB)
                     .lines()
                     .limit(1)
                     .filter(line -> line.startsWith(prefix))
@@ -127,7 +127,7 @@ final class ConfigFileSearch {
     synchronized void remember() {
         try {
             if (lineForNote.isPresent()) {
-                AtomicFile.replace(note, lineForNote.get().getBytes(StandardCharsets.UTF_8));
+                new SharedFile(note).replace(lineForNote.get());
             }
         } catch (IOException e) {
             log.warn("cannot note etcd's configuration file beside the peers file: {}", FileErrors.describe(e));

@@ -1,7 +1,7 @@
 package io.etcdaws.datadir;
 
-import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Content;
 import io.etcdaws.model.DataDirectory.Identity;
@@ -200,7 +200,7 @@ public final class EtcdData implements ReplaceableData {
                     .orElse(DataDirectory.UNIDENTIFIED);
             if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
-                AtomicFile.replace(path.resolve(InstanceNote.FILE), note.getBytes(StandardCharsets.UTF_8));
+                new SharedFile(path.resolve(InstanceNote.FILE)).replace(note);
             }
         } catch (IOException e) {
             // Without a note, etcd-aws asks the peers before the next start.

@@ -59,14 +59,18 @@ public final class AtomicFile {
 
     /** Creates a hidden file beside the target. */
     public static Path createTemporary(Path target) throws IOException {
-        Path directory = target.toAbsolutePath().resolveSibling("");
-        String prefix = "." + target.getFileName() + ".etcd-aws-";
-        deleteAbandoned(directory, prefix);
-        return Files.createTempFile(directory, prefix, ".tmp");
+        deleteAbandoned(target);
+        return Files.createTempFile(target.toAbsolutePath().resolveSibling(""), prefixFor(target), ".tmp");
+    }
+
+    static String prefixFor(Path target) {
+        return "." + target.getFileName() + ".etcd-aws-";
     }
 
     /** Deletes what a crash has left, if possible. Other processes may be writing, but none for an hour. */
-    private static void deleteAbandoned(Path directory, String prefix) {
+    static void deleteAbandoned(Path target) {
+        Path directory = target.toAbsolutePath().resolveSibling("");
+        String prefix = prefixFor(target);
         FileTime hourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
         try (DirectoryStream<Path> found = Files.newDirectoryStream(
                 directory, file -> String.valueOf(file.getFileName()).startsWith(prefix))) {

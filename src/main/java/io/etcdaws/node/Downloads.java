@@ -2,6 +2,8 @@ package io.etcdaws.node;
 
 import io.etcdaws.aws.AwsClients;
 import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.model.Passwords;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.snapshot.S3Store;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,14 +37,26 @@ public record Downloads(Programs programs, Map<String, String> environment, Supp
                 copy(Files.newInputStream(Path.of(source)), target);
             }
         } catch (NoSuchFileException e) {
-            throw new IOException("cannot fetch " + source + ": it does not exist", e);
+            throw new IOException("cannot fetch " + Passwords.hidden(source) + ": it does not exist", e);
         } catch (IOException | AwsFailure e) {
-            throw new IOException("cannot fetch " + source + ": " + e.getMessage(), e);
+            throw new IOException(Passwords.hidden("cannot fetch " + source + ": " + e.getMessage()), e);
         }
     }
 
     /** Uses curl, because it trusts the authorities that the operator has added to this machine. */
     private void fromServer(String url, Path target) throws IOException {
+        if (Passwords.hidden(url).equals(url)) {
+            curl(target, url);
+            return;
+        }
+        // Every user can read the arguments of a process.
+        try (ScratchDirectory secret = ScratchDirectory.in(ScratchDirectory.TEMPORARY)) {
+            String line = "url = \"" + url.replace("\\", "\\\\").replace("\"", "\\\"") + "\"\n";
+            curl(target, "-K" + Files.writeString(secret.path().resolve("url"), line));
+        }
+    }
+
+    private void curl(Path target, String source) throws IOException {
         Programs.Result result = programs.run(
                 "curl",
                 "-fsSL",
@@ -54,7 +68,7 @@ public record Downloads(Programs programs, Map<String, String> environment, Supp
                 "5",
                 "-o",
                 target.toString(),
-                url);
+                source);
         if (!result.succeeded()) {
             throw new IOException(result.errors().strip());
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.node;
 
 import io.etcdaws.files.AtomicFile;
+import io.etcdaws.files.Links;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +36,7 @@ public record Machine(Path root, Programs programs) {
 
     /** Empty if the file does not exist. */
     public Optional<String> read(String file) throws IOException {
-        Path path = path(file);
+        Path path = Links.resolve(path(file));
         return Files.exists(path)
                 ? Optional.of(new String(Files.readAllBytes(path), StandardCharsets.UTF_8))
                 : Optional.empty();
@@ -45,10 +46,10 @@ public record Machine(Path root, Programs programs) {
         return put(file, content.getBytes(StandardCharsets.UTF_8), access);
     }
 
-    /** Replaces a file in one step if its content differs, and returns whether it did. Only root may be able to write to its directory. */
+    /** Replaces a link, or a file whose content differs, in one step, and returns whether it did. Only root may be able to write to its directory. */
     public boolean put(String file, byte[] content, Access access) throws IOException {
         Path target = path(file);
-        if (Files.isRegularFile(target)
+        if (Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
                 && Files.size(target) == content.length
                 && Arrays.equals(Files.readAllBytes(target), content)) {
             grant(target, access);
@@ -61,7 +62,7 @@ public record Machine(Path root, Programs programs) {
     /** The same for content that is too large for the memory. */
     public boolean put(String file, Path content, Access access) throws IOException {
         Path target = path(file);
-        if (Files.isRegularFile(target) && Files.mismatch(target, content) < 0) {
+        if (Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS) && Files.mismatch(target, content) < 0) {
             grant(target, access);
             return false;
         }
@@ -94,7 +95,7 @@ public record Machine(Path root, Programs programs) {
 
     /** Everybody may read those that are new, whatever the umask is. */
     public void createDirectories(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.exists(Links.resolve(directory), LinkOption.NOFOLLOW_LINKS)) {
             createDirectories(directory.resolve("..").normalize());
             Files.createDirectories(directory);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -102,7 +103,7 @@ public record Machine(Path root, Programs programs) {
     }
 
     public void grant(Path path, Access access) throws IOException {
-        programs.require("chown", access.owner(), path.toString());
+        programs.require("chown", access.owner(), Links.resolve(path).toString());
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(access.mode()));
     }
 }

@@ -3,20 +3,21 @@ package io.etcdaws.peersfile;
 import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.FileTooLargeException;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.Links;
+import io.etcdaws.files.SharedFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peers file on disk, replaced atomically. A symbolic link stays, and its target is replaced. A missing directory is
+ * A peers file on disk, replaced atomically. A {@linkplain Links trusted link} stays, and its target is replaced. A missing directory is
  * created if its parent exists.
  */
 public record FilesystemPeersFile(Path path) implements PeersFile {
@@ -31,7 +32,8 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     @Override
     public Optional<String> content() {
         try {
-            return Optional.of(LimitedFile.readText(path, LARGEST_BYTES)).filter(text -> !text.isEmpty());
+            return Optional.of(new SharedFile(targetOf(path)).readText(LARGEST_BYTES))
+                    .filter(text -> !text.isEmpty());
         } catch (FileTooLargeException e) {
             LoggerFactory.getLogger(FilesystemPeersFile.class).warn("cannot read the peers file {}", e.getMessage());
             return Optional.empty();
@@ -42,12 +44,11 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
 
     @Override
     public boolean write(String content) throws IOException {
-        byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
         Path target = prepare();
-        if (holds(target, bytes)) {
+        if (holds(target, content)) {
             return false;
         }
-        AtomicFile.replace(target, bytes);
+        new SharedFile(target).replace(content);
         syncDirectory(directoryOf(target));
         return true;
     }
@@ -58,7 +59,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     }
 
     private Path prepare() throws IOException {
-        Path target = targetOf(path);
+        Path target = Links.resolve(targetOf(path));
         requireReplaceable(target);
         createIfMissing(directoryOf(target));
         return target;
@@ -71,7 +72,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
             if (links == MOST_LINKS) {
                 throw new WriteProblem("it is a circular symbolic link. Remove the link");
             }
-            target = directoryOf(target).resolve(Files.readSymbolicLink(target));
+            target = Links.follow(target);
         }
         return target;
     }
@@ -110,13 +111,14 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         }
         Files.createDirectory(directory);
         // Set separately because of the umask.
-        Files.setPosixFilePermissions(directory, DIRECTORY_MODE);
+        Files.getFileAttributeView(directory, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .setPermissions(DIRECTORY_MODE);
         syncDirectory(parent);
     }
 
-    private static boolean holds(Path target, byte[] content) {
+    private static boolean holds(Path target, String content) {
         try {
-            return Files.size(target) == content.length && Arrays.equals(Files.readAllBytes(target), content);
+            return new SharedFile(target).readText(LARGEST_BYTES).equals(content);
         } catch (IOException e) {
             // The file is replaced. A write reports any problem.
             return false;

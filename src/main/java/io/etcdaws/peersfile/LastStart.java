@@ -1,11 +1,10 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +22,8 @@ public record LastStart(String member, long logged, long stamp, Optional<Trial> 
     /** Empty if the file is missing or cannot be read. */
     public static Optional<LastStart> read(Path peersFile) {
         try {
-            List<String> lines = LimitedFile.readText(StartLock.beside(peersFile, ENDING), 64 * LimitedFile.KIB)
+            List<String> lines = new SharedFile(StartLock.beside(peersFile, ENDING))
+                    .readText(64 * LimitedFile.KIB)
                     .lines()
                     .toList();
             String[] data = lines.get(0).split(" ", -1);
@@ -42,7 +42,7 @@ public record LastStart(String member, long logged, long stamp, Optional<Trial> 
         String text = member + " " + logged + " " + stamp + "\n"
                 + trial.map(it -> it.outcome() + " " + it.version() + " " + it.detail() + "\n")
                         .orElse("");
-        AtomicFile.replace(StartLock.beside(peersFile, ENDING), text.getBytes(StandardCharsets.UTF_8));
+        new SharedFile(StartLock.beside(peersFile, ENDING)).replace(text);
     }
 
     /** Whether etcd has logged nothing since. Each etcd that gets to serve logs an entry about itself. */

@@ -1,11 +1,10 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.Examination;
 import io.etcdaws.model.MemberId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,12 +33,13 @@ public final class RebuildHistory {
     public void add(MemberId member, Instant now) throws IOException {
         List<String> lines = new ArrayList<>(recentExcept(member, now));
         lines.add(member + " " + now.truncatedTo(ChronoUnit.SECONDS));
-        AtomicFile.replace(path, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
+        new SharedFile(path).replace(String.join("\n", lines) + "\n");
     }
 
     private List<String> recentExcept(MemberId member, Instant now) {
         try {
-            return LimitedFile.readText(path, 64 * LimitedFile.KIB)
+            return new SharedFile(path)
+                    .readText(64 * LimitedFile.KIB)
                     .lines()
                     .filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
                     .toList();

@@ -1,5 +1,6 @@
 package io.etcdaws.peersfile;
 
+import io.etcdaws.files.Links;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -66,15 +68,17 @@ public final class StartLock {
     }
 
     private FileChannel open() throws IOException {
+        Path real = Links.resolve(path);
         try {
-            FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            FileChannel channel = FileChannel.open(real, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             // The user of etcd needs it, too, even if root was first. That user may have put a link here.
-            Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            Files.getFileAttributeView(real, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setOwner(Files.getOwner(path.resolveSibling(".")));
             allowStart(Instant.EPOCH);
             return channel;
         } catch (FileAlreadyExistsException e) {
-            return FileChannel.open(path, StandardOpenOption.WRITE);
+            // A pipe would block if it were opened only for writing.
+            return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         }
     }
 
@@ -101,10 +105,14 @@ public final class StartLock {
 
     public void allowStart(Instant now) {
         try {
-            if (Files.notExists(path)) {
-                Files.createFile(path);
+            Path real = Links.resolve(path);
+            if (Files.notExists(real)) {
+                Files.createFile(real);
             }
-            Files.setLastModifiedTime(path, FileTime.from(now));
+            if (Files.isRegularFile(real)) {
+                Files.getFileAttributeView(real, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                        .setTimes(FileTime.from(now), null, null);
+            }
         } catch (IOException e) {
             // The next start then asks no peer first.
         }

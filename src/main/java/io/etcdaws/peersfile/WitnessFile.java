@@ -1,13 +1,12 @@
 package io.etcdaws.peersfile;
 
-import io.etcdaws.files.AtomicFile;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Witnesses;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -25,7 +24,7 @@ public final class WitnessFile implements WitnessStore {
     public Optional<Witnesses> read() {
         try {
             String[] words =
-                    LimitedFile.readText(path, 64 * LimitedFile.KIB).strip().split("\\s+", 4);
+                    new SharedFile(path).readText(64 * LimitedFile.KIB).strip().split("\\s+", 4);
             if (words.length < 3) {
                 return Optional.empty();
             }
@@ -42,6 +41,6 @@ public final class WitnessFile implements WitnessStore {
         String voters =
                 witnesses.voters().stream().sorted().map(MemberId::toString).collect(Collectors.joining(","));
         String line = witnesses.of().cluster() + " " + witnesses.of().member() + " " + voters + "\n";
-        AtomicFile.replace(path, line.getBytes(StandardCharsets.UTF_8));
+        new SharedFile(path).replace(line);
     }
 }

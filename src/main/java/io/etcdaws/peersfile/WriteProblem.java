@@ -1,5 +1,7 @@
 package io.etcdaws.peersfile;
 
+import io.etcdaws.files.FileErrors;
+import io.etcdaws.files.Links;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -45,7 +47,9 @@ final class WriteProblem extends IOException {
     }
 
     private static String cause(Path path, Exception problem) {
-        if (problem instanceof WriteProblem || problem instanceof InexpressibleException) {
+        if (problem instanceof WriteProblem
+                || problem instanceof Links.Untrusted
+                || problem instanceof InexpressibleException) {
             return String.valueOf(problem.getMessage());
         }
         if (problem instanceof AccessDeniedException) {
@@ -61,8 +65,8 @@ final class WriteProblem extends IOException {
     }
 
     private static String reason(Exception problem) {
-        if (problem instanceof FileSystemException failure && failure.getReason() != null) {
-            return failure.getReason();
+        if (problem instanceof FileSystemException failure) {
+            return FileErrors.reason(failure);
         }
         return String.valueOf(problem);
     }

@@ -3,6 +3,7 @@ package io.etcdaws.node.reports;
 import io.etcdaws.aws.AwsClients;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.CloudWatchLogs;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.model.Describe;
 import io.etcdaws.os.Threads;
 import java.io.IOException;
