@@ -94,7 +94,7 @@ class HealthyClusterTest(SharedClusterTest):
 
     def test_allUnitsAreValid(self) -> None:
         units = self.node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
-        self.assertEqual(12, len(units))
+        self.assertEqual(13, len(units))
         for name in units:
             self.assertEqual("", self.node.run("systemd-analyze", "verify", name), name)
 

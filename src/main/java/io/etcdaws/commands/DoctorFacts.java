@@ -59,7 +59,10 @@ record DoctorFacts(Settings settings, ClusterAccess cluster) {
         }
         Map<String, Instant> certificates = new TreeMap<>();
         Credentials credentials = new CredentialFiles(settings.etcd()).load();
-        credentials.expiries().forEach(expiry -> certificates.put(expiry.file(), expiry.notAfter()));
+        credentials
+                .expiries()
+                .forEach(expiry -> certificates.merge(
+                        expiry.file(), expiry.notAfter(), (one, other) -> one.isBefore(other) ? one : other));
         BackupsSeen backups = backups(seen);
         Map<Transition, String> missingHooks = Map.of();
         Optional<String> denied = Optional.empty();

@@ -105,7 +105,13 @@ public final class Checkup {
     }
 
     private void fail(String name, String finding, String fix) {
-        checks.add(new Check(name, finding, Optional.of(fix)));
+        // An expired certificate makes healthy nodes look unreachable or lost.
+        boolean mayFollow = Set.of("nodes", "cluster").contains(name)
+                && facts.certificates().values().stream().anyMatch(facts.now()::isAfter);
+        String first = mayFollow
+                ? "first renew the expired certificate: see the check 'certificates'. Only if this still fails: "
+                : "";
+        checks.add(new Check(name, finding, Optional.of(first + fix)));
     }
 
     /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */

@@ -26,6 +26,7 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.Sighting;
 import io.etcdaws.model.Trial;
+import io.etcdaws.rules.certificates.PkiFile;
 import io.etcdaws.rules.membership.Forming;
 import io.etcdaws.rules.membership.Rebuilding;
 import io.etcdaws.rules.membership.Removal;
@@ -74,11 +75,13 @@ public final class Conditions {
 
     /** Warns if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
     public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
-        return Optional.of(new Condition(
-                        Kind.CERTIFICATE_EXPIRES,
-                        "a certificate in " + file + " expires on " + expiry
-                                + "; then nodes and clients cannot connect",
-                        "follow \"Rotate certificates\" in docs/runbooks.md"))
+        String when = expiry.isBefore(now)
+                ? " expired on " + expiry + "; connections that need it fail"
+                : " expires on " + expiry + "; then nodes and clients cannot connect";
+        String fix = file.startsWith(PkiFile.DIRECTORY + "/")
+                ? "etcd-aws certificates renew, as root on this node. If the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md"
+                : "replace that file, which etcd-aws does not renew";
+        return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix))
                 .filter(condition -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 

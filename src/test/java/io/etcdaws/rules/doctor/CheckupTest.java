@@ -40,6 +40,7 @@ class CheckupTest {
     private Map<Transition, String> missingHooks = Map.of();
     private Duration clockOff = Duration.ofSeconds(1);
     private Instant expiry = NOW.plus(Duration.ofDays(100));
+    private String certificate = "/etc/etcd-aws/pki/node.pem";
     private double diskFree = 0.5;
     private double slowWrites = 0.001;
     private long quota = 2_000_000_000;
@@ -68,7 +69,7 @@ class CheckupTest {
                 denied,
                 missingHooks,
                 Optional.of(clockOff),
-                Map.of("/etc/node.pem", expiry),
+                Map.of(certificate, expiry),
                 OptionalDouble.of(diskFree),
                 slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites),
                 OptionalLong.of(quota),
@@ -104,6 +105,23 @@ class CheckupTest {
                 new Condition(Condition.Kind.JOB_STALLED, "it hangs", "restart it"),
                 new Condition(Condition.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
         assertFails(scene(), "jobs: restart it");
+    }
+
+    @Test
+    void anExpiredCertificateComesBeforeAllAdviceAboutUnreachableNodes() {
+        expiry = NOW.minusSeconds(1);
+        List<String> failing =
+                failing(Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent"));
+        assertEquals(
+                Set.of(
+                        "nodes: first renew the expired",
+                        "cluster: first renew the expired",
+                        "certificates: etcd-aws certificates renew, as"),
+                failing.stream()
+                        .filter(it -> it.matches("(nodes|cluster|certificates):.*"))
+                        .collect(Collectors.toSet()));
+        certificate = "/etc/ssl/own.pem";
+        assertFails(scene(), "certificates: replace that file, which");
     }
 
     @Test
@@ -185,7 +203,7 @@ class CheckupTest {
         assertFails(scene(), "clock: start a time service");
         clockOff = Duration.ZERO;
         expiry = NOW.plus(Duration.ofDays(20));
-        assertFails(scene(), "certificates: follow \"Rotate certificates\" in");
+        assertFails(scene(), "certificates: etcd-aws certificates renew, as");
         expiry = NOW.plus(Duration.ofDays(100));
         diskFree = 0.05;
         assertFails(scene(), "disk: delete member.old-* in etcd's");
