@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 # One answer for all calls.
-ANSWER = {"header": {}, "message": "user name is empty", "roles": ["client"], "members": [{"clientURLs": ["https://127.0.0.1:2379"]}]}
+ANSWER = {"header": {}, "message": "user name is empty", "roles": ["client", "etcd-aws-restricted"], "members": [{"clientURLs": ["https://127.0.0.1:2379"]}]}
 
 
 class Etcd(BaseHTTPRequestHandler):

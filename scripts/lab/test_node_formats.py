@@ -103,7 +103,7 @@ class FirstFormatTest(NodeTest):
     def test_theAuthorityIsReplacedInThreePassesAndNotInOne(self) -> None:
         root = self.node("eee2aa00")
         root.run("""cd /root; openssl x509 <authority.pem >ca.pem; openssl pkey <authority.pem >ca-key.pem
-            openssl req -x509 -newkey rsa:2048 -nodes -keyout new-ca-key.pem -subj /CN=etcd-2 -out new-ca.pem
+            (. /stubs/time; openssl req -x509 -newkey rsa:2048 -nodes -keyout new-ca-key.pem -subj /CN=etcd-2 -out new-ca.pem)
             cat new-ca.pem new-ca-key.pem >authority.pem""")
         self.assert_refused(root, "etcd-aws setup --again", 1, "contains the authority of another cluster")
         for files, signer, trusted in (
@@ -118,6 +118,9 @@ class FirstFormatTest(NodeTest):
     def test_whatWouldSplitTheClusterOrCannotSignIsRefused(self) -> None:
         root = self.node("eee2aa00")
         self.assert_refused(root, "etcd-aws setup --again --tls-client /root/client.pem", 2, "Leave out --tls-client")
+        limited = "openssl req -x509 -key authority.pem -subj /CN=etcd -addext 'nameConstraints=excluded;DNS:other.internal'"
+        root.run(f"cd /root; . /stubs/time; {limited} >limited.pem; openssl pkey <authority.pem >>limited.pem")
+        self.assert_refused(root, "etcd-aws setup --again --tls-authority /root/limited.pem --tls-name other.internal", 1, "exclude other.internal")
         certificate = SINGLE.partition("-----BEGIN EC")[0]
         for content, message in (
             (AUTHORITY, "an authority of format 2, but this node uses format 1"),
@@ -167,6 +170,16 @@ class SecondFormatTest(NodeTest):
         self.assertEqual("root:etcd 640\n", root.run(f"stat -c '%U:%G %a' {PKI}/token"))
         (dropped,) = re.findall(r"(?m)^setpriv .*", root.read("/calls"))
         self.assertRegex(dropped, r"--reuid=etcd .* -Xnonsense .*\.jar restart-etcd$")
+
+    def test_beforeEtcdStartsOnlyAnExpiredCertificateIsRenewed(self) -> None:
+        root = self.node("fb450a68")
+        unit = root.read("/usr/lib/systemd/system/etcd-aws-renew.service").replace("\\\n", " ")
+        directory, command = re.findall(r"(?m)^(?:WorkingDirectory|ExecStart)=(.*)", unit)
+        root.stub("openssl", '. /stubs/time; exec /usr/bin/openssl "$@"')
+        for days, renewals in ((300, 0), (400, 1), (401, 1)):
+            root.write("/stubs/time", f"export {FAKE_TIME} FAKETIME={WRITTEN_AT + days * 86400 - int(time.time()):+}\n")
+            root.run(f"cd {directory}; {command}")
+            self.assertEqual(renewals, root.read("/calls").count("certificates renew"), days)
 
     def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
         root = self.node("fb450a68", "proxy")

@@ -17,6 +17,7 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Iterator;
 import java.util.Optional;
@@ -27,6 +28,11 @@ import java.util.concurrent.ThreadLocalRandom;
 public record SharedFile(Path path) {
     private interface Use<T> {
         T in(SecureDirectoryStream<Path> directory) throws IOException;
+    }
+
+    /** The file behind a path, which may be a link that this user trusts. */
+    public static SharedFile named(Path path) throws IOException {
+        return new SharedFile(Links.isRoot() ? Links.resolve(path) : path.toRealPath());
     }
 
     /** Empty unless it is a regular file. */
@@ -50,13 +56,22 @@ public record SharedFile(Path path) {
 
     /** Replaces the file, or a link at its place, in one step. Everybody may read the new file. */
     public void replace(String text) throws IOException {
+        replace(text, "rw-r--r--");
+    }
+
+    /** The same with a mode such as {@code rw-------}. */
+    public void replace(String text, String mode) throws IOException {
+        Set<PosixFilePermission> permissions = PosixFilePermissions.fromString(mode);
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         if (!Links.isRoot()) {
-            AtomicFile.replace(path, content);
+            AtomicFile.replace(path, (out, temporary) -> {
+                out.write(content);
+                Files.setPosixFilePermissions(temporary, permissions);
+            });
             return;
         }
         inDirectory(directory -> {
-            replaceIn(directory, content);
+            replaceIn(directory, content, permissions);
             return path;
         });
     }
@@ -84,17 +99,20 @@ public record SharedFile(Path path) {
         }
     }
 
-    private void replaceIn(SecureDirectoryStream<Path> directory, byte[] content) throws IOException {
+    private void replaceIn(SecureDirectoryStream<Path> directory, byte[] content, Set<PosixFilePermission> permissions)
+            throws IOException {
         AtomicFile.deleteAbandoned(path);
         Path temporary = Path.of(AtomicFile.prefixFor(path)
                 + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".tmp");
-        SeekableByteChannel channel =
-                directory.newByteChannel(temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+        SeekableByteChannel channel = directory.newByteChannel(
+                temporary,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(permissions));
         try (channel) {
             Channels.newOutputStream(channel).write(content);
             directory
                     .getFileAttributeView(temporary, PosixFileAttributeView.class, NOFOLLOW_LINKS)
-                    .setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
+                    .setPermissions(permissions);
             ((FileChannel) channel).force(true);
             directory.move(temporary, directory, path.getFileName());
         } catch (IOException e) {

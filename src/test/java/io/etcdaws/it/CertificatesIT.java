@@ -130,6 +130,40 @@ final class CertificatesIT {
     }
 
     @Test
+    void aDeletedUserOrRoleStaysDeleted() throws IOException {
+        String root = PkiFile.CLIENT.path();
+        commands.run("refresh");
+        assertMay(root, "role delete etcd-aws-restricted"); // as earlier releases leave it
+        assertMay(root, "user delete client");
+        commands.run("refresh");
+        assertMayNot(CLIENT, "get greeting");
+
+        assertMay(root, "user add client-2 --no-password");
+        assertMay(root, "user grant-role client-2 client");
+        node.write("/root/new.pem", commands.run("client client-2"));
+        assertMay("/root/new.pem", "put greeting hello");
+
+        assertMay(root, "role delete client");
+        commands.run("refresh");
+        commands.run("restrict");
+        assertMayNot(CLIENT, "get greeting");
+        assertMayNot("/root/new.pem", "get greeting");
+
+        // Without the mark and the role, this is the data of a cluster with its own users.
+        assertMay(root, "role delete etcd-aws-restricted");
+        commands.run("restrict");
+        assertMay(CLIENT, "get greeting");
+    }
+
+    @Test
+    void aFailureNamesTheStepsBeforeIt() throws IOException {
+        commands.setUp("--tls-authority", AUTHORITY, "--tls-client", "/missing", "--tls-name", "etcd.internal");
+        commands.assertFails(
+                "refresh",
+                "cannot read /missing: it does not exist. Already done: write /etc/etcd-aws/pki/node.pem, create etcd's users");
+    }
+
+    @Test
     void readsTheVersionsWithTheCertificateOfTheNode() throws IOException {
         assertTrue(LocalEtcd.versions(node.machine, commands.etcd, true).contains("\"etcdcluster\":"));
         assertEquals("", LocalEtcd.versions(node.machine, commands.etcd, false));

@@ -7,6 +7,7 @@ import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.certificates.NodeCertificates;
+import io.etcdaws.node.certificates.TlsOptions;
 import io.etcdaws.node.certificates.TlsSite;
 import io.etcdaws.reconcile.CommandFailed;
 import java.io.IOException;
@@ -25,7 +26,7 @@ record CheckCommand(Function<Session, TlsSite> sites) implements Query {
     public Usage usage() {
         return Usage.of("certificates check", "Fail if this machine cannot use the content of a source.")
                 .withDetails(
-                        "For an authority, it prints the format: 1 for a single certificate with its key, 2 for the output of certificates authority.")
+                        "For an authority, it verifies a trial certificate for this machine, and prints the format: 1 for a single certificate with its key, 2 for the output of certificates authority.")
                 .withOptions(AUTHORITY, CLIENT)
                 .withExample("certificates check --authority secretsmanager:etcd/authority", "Check a secret.");
     }
@@ -37,13 +38,19 @@ record CheckCommand(Function<Session, TlsSite> sites) implements Query {
         if (authority.isPresent() == client.isPresent()) {
             throw new Misuse("certificates check needs either --authority or --client");
         }
-        NodeCertificates certificates = sites.apply(session).certificates();
+        TlsSite site = sites.apply(session);
+        NodeCertificates certificates = site.certificates();
         try {
             if (client.isPresent()) {
                 certificates.checkClient(client.get());
                 return Report.NOTHING;
             }
-            int format = certificates.checkAuthority(authority.orElseThrow()).number();
+            int format = certificates
+                    .checkAuthority(
+                            authority.orElseThrow(),
+                            TlsOptions.readNames(site.machine()),
+                            warning -> session.terminal().errors().println("etcd-aws: " + warning))
+                    .number();
             return Report.of(String.valueOf(format), Map.of("format", format));
         } catch (IOException e) {
             throw CertificateCommands.failed(e);

@@ -5,6 +5,7 @@ import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.certificates.RenewalPlan;
+import io.etcdaws.node.certificates.StepsTaken;
 import io.etcdaws.node.certificates.TlsSite;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
@@ -50,11 +51,17 @@ final class RefreshCommand extends CertificateChange<RenewalPlan> {
     public Report apply(RenewalPlan plan, Session session) throws IOException {
         Report renewed = renew.apply(plan, session);
         renewed.text().lines().forEach(file -> session.say("replaced " + file));
-        Report restarted = restart.restart(restart.plan(session), true, session);
+        List<String> done = new ArrayList<>(
+                renewed.text().lines().map(file -> "write " + file).toList());
+        boolean restarts = new StepsTaken(done).then(() -> restart.plan(session));
+        Report restarted = restart.restart(restarts, true, session);
         if (restarted.exitCode() != ExitCode.DONE) {
             return restarted;
         }
-        Report offered = offer.apply(offer.plan(session), session);
+        if (restarts) {
+            done.add("restart etcd");
+        }
+        Report offered = new StepsTaken(done).then(() -> offer.apply(offer.plan(session), session));
         return Report.of("", new Results(renewed.json(), restarted.json(), offered.json()));
     }
 }

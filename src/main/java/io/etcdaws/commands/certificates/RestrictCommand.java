@@ -36,9 +36,6 @@ final class RestrictCommand extends CertificateChange<List<String>> {
 
     @Override
     public Report apply(List<String> steps, Session session) throws IOException {
-        if (!steps.isEmpty()) {
-            new Restriction(site(session)).apply();
-        }
-        return taken(steps, session);
+        return taken(steps.isEmpty() ? steps : new Restriction(site(session)).apply(), session);
     }
 }

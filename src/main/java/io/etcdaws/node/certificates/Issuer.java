@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
 /** Creates authorities, and the credentials that an authority gives to users of etcd. */
@@ -23,6 +24,13 @@ public record Issuer(Authority authority, Instant now) {
                 Signer.create("members", now),
                 Signer.create("clients", now),
                 new Section(X509.newKey()));
+    }
+
+    /** Fails unless a node with these names and a client would get credentials that work. Returns warnings. */
+    List<String> trial(String address, List<String> names) throws IOException {
+        List<String> warnings = new Signer(authority.members(), now).trial(address, names);
+        credentials("trial");
+        return warnings;
     }
 
     public ClientCredentials credentials(String user) throws IOException {

@@ -11,6 +11,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,12 +32,19 @@ public final class NodeCertificates {
         this.clock = clock;
     }
 
-    /** Fails unless this machine can use the authority, or create one there. Changes nothing. */
-    public Authority.Format checkAuthority(String source) throws IOException {
+    /** Fails unless this machine can use the authority with these names, or create one there. Changes nothing. */
+    public Authority.Format checkAuthority(String source, List<String> names, Consumer<String> warnings)
+            throws IOException {
         StoredValue found = sources.readAuthority(new TlsSource(source), directory.read());
-        return found.isEmpty()
-                ? Authority.Format.SECTIONS
-                : Authority.parse(found.content()).format();
+        if (found.isEmpty()) {
+            return Authority.Format.SECTIONS;
+        }
+        Authority authority = Authority.parse(found.content());
+        // Before the package is installed, the machine may lack the program that finds its address.
+        new Issuer(authority, clock.instant())
+                .trial(ownAddress().orElse(Signer.LOOPBACK), names)
+                .forEach(warnings);
+        return authority.format();
     }
 
     /** Fails unless the source is empty or has a client's credentials. Changes nothing. */
@@ -65,7 +74,10 @@ public final class NodeCertificates {
             replacements = List.of();
         } else if (options.authority().isPresent()) {
             Issuer issuer = new Issuer(Authority.parse(found.content()), clock.instant());
-            replacements = Replacements.fromAuthority(issuer, ownAddress(), options.names(), installed);
+            String address = ownAddress()
+                    .orElseThrow(() -> new IOException("cannot find the address of this machine: no route"));
+            issuer.trial(address, options.names()); // Also if only the trusted signers are replaced.
+            replacements = Replacements.fromAuthority(issuer, address, options.names(), installed);
         } else {
             replacements = Replacements.fromCredentials(ClientCredentials.parse(found.content()), installed);
         }
@@ -80,29 +92,34 @@ public final class NodeCertificates {
         Closeable lock = directory.lock();
         try (lock) {
             RenewalPlan plan = directory.read().equals(planned.installed()) ? planned : plan(planned.options());
-            if (plan.found().isEmpty()) {
-                StoredValue found = plan.options().authority().isPresent()
-                        ? sources.createAuthority(plan.found(), plan.installed())
-                        : sources.awaitClient(plan.found().source());
-                plan = plan(plan.options(), found, plan.installed());
+            if (!plan.found().isEmpty()) {
+                return write(plan);
             }
-            for (Replacement replacement : plan.replacements()) {
-                directory.write(replacement);
+            if (plan.options().authority().isEmpty()) {
+                return write(
+                        plan(plan.options(), sources.awaitClient(plan.found().source()), plan.installed()));
             }
-            return plan.replacements().stream().map(it -> it.file().path()).toList();
+            StoredValue created = sources.createAuthority(plan.found(), plan.installed());
+            return new StepsTaken(List.of("create an authority in " + created.source()))
+                    .then(() -> write(plan(plan.options(), created, plan.installed())));
         }
     }
 
+    private List<String> write(RenewalPlan plan) throws IOException {
+        directory.write(plan.replacements());
+        return plan.replacements().stream().map(it -> it.file().path()).toList();
+    }
+
     /** The source address of the default route. The destinations are reserved for documentation, and nothing is sent to them. */
-    private String ownAddress() throws IOException {
+    private Optional<String> ownAddress() throws IOException {
         for (String destination : List.of("192.0.2.1", "2001:db8::1")) {
             Matcher address = SOURCE_ADDRESS.matcher(machine.programs()
                     .run("ip", "-o", "route", "get", destination)
                     .output());
             if (address.find()) {
-                return address.group(1);
+                return Optional.of(address.group(1));
             }
         }
-        throw new IOException("cannot find the address of this machine: no route");
+        return Optional.empty();
     }
 }

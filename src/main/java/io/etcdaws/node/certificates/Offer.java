@@ -69,11 +69,15 @@ public record Offer(TlsSite site) {
 
     /** Returns the steps that it took. */
     public List<String> apply(Plan plan) throws IOException {
-        Optional<Publication> publication = plan.publication();
-        if (!plan.restriction().isEmpty()) {
-            new Restriction(site).apply();
-            publication = planPublication();
+        if (plan.restriction().isEmpty()) {
+            return publish(plan.publication());
         }
+        List<String> restricted = new Restriction(site).apply();
+        List<String> published = new StepsTaken(restricted).then(() -> publish(planPublication()));
+        return Stream.concat(restricted.stream(), published.stream()).toList();
+    }
+
+    private List<String> publish(Optional<Publication> publication) throws IOException {
         if (publication.isPresent()) {
             Issuer issuer =
                     new Issuer(publication.get().authority(), site.clock().instant());
@@ -82,7 +86,6 @@ public record Offer(TlsSite site) {
                             publication.get().replaced(),
                             issuer.credentials("client").content());
         }
-        return Stream.concat(plan.restriction().stream(), publication.stream().map(Publication::toString))
-                .toList();
+        return publication.stream().map(Publication::toString).toList();
     }
 }

@@ -1,6 +1,9 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.etcd.Pem;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.node.Machine;
+import io.etcdaws.os.ScratchDirectory;
 import io.etcdaws.rules.certificates.Installed;
 import io.etcdaws.rules.certificates.PkiFile;
 import java.io.Closeable;
@@ -9,22 +12,29 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The directory with a node's certificates. Only root can write to it, so it has no link that etcd's user has put there. */
+/** The directory with a node's certificates. Taking its lock makes it root's, so that etcd's user cannot put a link there during a write. */
 record PkiDirectory(Machine machine) {
     private static final Machine.Access DIRECTORY = new Machine.Access("root:etcd", "rwxr-x---");
     private static final Machine.Access SECRET = new Machine.Access("root:etcd", "rw-r-----");
     private static final String DATA = "/var/lib/etcd/member";
+    private static final String OLD = ".old";
 
     Installed read() throws IOException {
         Map<PkiFile, String> files = new EnumMap<>(PkiFile.class);
         for (PkiFile file : PkiFile.values()) {
-            machine.read(file.path()).ifPresent(content -> files.put(file, content));
+            Path path = machine.path(file.path());
+            if (Files.exists(path)) {
+                files.put(file, SharedFile.named(path).readText(Pem.LARGEST_FILE_BYTES));
+            }
         }
         return new Installed(files, Files.exists(machine.path(DATA), LinkOption.NOFOLLOW_LINKS));
     }
@@ -34,10 +44,14 @@ record PkiDirectory(Machine machine) {
         Path directory = machine.path(PkiFile.DIRECTORY);
         machine.createDirectories(directory);
         machine.grant(directory, DIRECTORY);
+        Path file = directory.resolve(".lock");
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(file + " is not a regular file; nothing was changed. Remove it");
+        }
         // Whoever can open the file can block renewals.
         FileChannel channel = FileChannel.open(
-                directory.resolve(".lock"),
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
             channel.lock();
@@ -48,8 +62,50 @@ record PkiDirectory(Machine machine) {
         }
     }
 
-    void write(Replacement replacement) throws IOException {
-        PkiFile file = replacement.file();
-        machine.put(file.path(), replacement.content(), file.isSecret() ? SECRET : Machine.Access.PUBLIC);
+    /** Replaces all files or none. Whatever needs space or another program comes first, and only renames are left. */
+    void write(List<Replacement> replacements) throws IOException {
+        List<PkiFile> replaced = new ArrayList<>();
+        try (ScratchDirectory scratch = ScratchDirectory.in(machine.path(PkiFile.DIRECTORY))) {
+            Machine staged = new Machine(scratch.path(), machine.programs());
+            for (Replacement replacement : replacements) {
+                PkiFile file = replacement.file();
+                staged.put(file.name(), replacement.content(), file.isSecret() ? SECRET : Machine.Access.PUBLIC);
+                if (Files.exists(machine.path(file.path()), LinkOption.NOFOLLOW_LINKS)) {
+                    Files.createLink(staged.path(file.name() + OLD), machine.path(file.path()));
+                }
+            }
+            // After a signal, the process ends only when it has closed the directory, which needs this monitor.
+            synchronized (scratch) {
+                try {
+                    for (Replacement replacement : replacements) {
+                        rename(staged.path(replacement.file().name()), replacement.file());
+                        replaced.add(replacement.file());
+                    }
+                } catch (IOException e) {
+                    putBack(replaced, staged);
+                    throw e;
+                }
+            }
+        } catch (IOException e) {
+            String state = replaced.isEmpty() ? "nothing was changed" : "some files are new, so run this again";
+            throw new IOException("cannot write to " + PkiFile.DIRECTORY + "; " + state + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void putBack(List<PkiFile> replaced, Machine staged) throws IOException {
+        while (!replaced.isEmpty()) {
+            PkiFile last = replaced.get(replaced.size() - 1);
+            Path old = staged.path(last.name() + OLD);
+            if (Files.exists(old, LinkOption.NOFOLLOW_LINKS)) {
+                rename(old, last);
+            } else {
+                Files.delete(machine.path(last.path()));
+            }
+            replaced.remove(last);
+        }
+    }
+
+    private void rename(Path from, PkiFile to) throws IOException {
+        Files.move(from, machine.path(to.path()), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.etcd.EtcdClient;
 import io.etcdaws.os.Retry;
@@ -19,6 +20,24 @@ public record Restriction(TlsSite site) {
     /** In a range, this is the first key or the end of all keys. */
     private static final String ALL = "\0";
 
+    /** A role without rights. Once it exists, users and roles are the operator's, so that a deleted one stays deleted. */
+    private static final String MARK = "etcd-aws-restricted";
+
+    private static final String MARK_STEP =
+            "create etcd's role " + MARK + ", which records that clients are restricted";
+
+    private enum State {
+        /** Says nothing about the users, so none may be created. */
+        UNANSWERED,
+        /** Authentication is off, or the data is from a cluster with other users. */
+        UNRESTRICTED,
+        /** As earlier releases leave it. */
+        UNMARKED,
+        RESTRICTED
+    }
+
+    private record Found(State state, String answer) {}
+
     private record Request(String path, String body) {}
 
     /** Empty if clients are restricted already. */
@@ -28,16 +47,31 @@ public record Restriction(TlsSite site) {
             throw new IOException(
                     "only a member with an authority of format 2 can restrict clients; nothing was changed");
         }
-        return isRestricted(etcd) ? List.of() : List.of(STEP);
+        return switch (inspect(etcd).state()) {
+            case UNANSWERED, UNRESTRICTED -> List.of(STEP);
+            case UNMARKED -> List.of(MARK_STEP);
+            case RESTRICTED -> List.of();
+        };
     }
 
-    /** Waits for etcd, which may have no quorum yet. */
-    public void apply() throws IOException {
+    /** Waits for etcd, which may have no quorum yet. Returns the steps that it took. */
+    public List<String> apply() throws IOException {
         Retry retry = Retry.within(TIMEOUT, PAUSE);
-        for (LocalEtcd etcd = LocalEtcd.at(site); !isRestricted(etcd); etcd = LocalEtcd.at(site)) {
-            Optional<String> failure = turnOn(etcd);
-            if (failure.isEmpty() && isRestricted(etcd)) {
-                return;
+        // A node that has begun must finish, because it may have deleted what another node has created.
+        boolean hasBegun = false;
+        while (true) {
+            LocalEtcd etcd = LocalEtcd.at(site);
+            Found found = inspect(etcd);
+            hasBegun |= found.state() == State.UNRESTRICTED;
+            if (!hasBegun && found.state() == State.RESTRICTED) {
+                return List.of();
+            }
+            Optional<String> failure = Optional.of(found.answer());
+            if (found.state() != State.UNANSWERED) {
+                failure = hasBegun ? turnOn(etcd) : send(etcd, addRole(MARK));
+            }
+            if (failure.isEmpty() && inspect(etcd).state() == State.RESTRICTED) {
+                return List.of(hasBegun ? STEP : MARK_STEP);
             }
             if (!retry.pause()) {
                 throw new IOException("cannot turn on etcd's authentication, so clients get no certificate: "
@@ -46,12 +80,20 @@ public record Restriction(TlsSite site) {
         }
     }
 
-    /** Whether anonymous calls fail, and the user "client" has its role. */
-    private static boolean isRestricted(LocalEtcd etcd) {
-        return etcd.callAnonymously("/v3/auth/role/list", "{}").answer().contains("user name is empty")
-                && etcd.callAsRoot("/v3/auth/user/get", "{\"name\": \"client\"}")
-                        .list("roles")
-                        .anyMatch(new JsonPrimitive("client")::equals);
+    private static Found inspect(LocalEtcd etcd) {
+        EtcdCall anonymous = etcd.callAnonymously("/v3/auth/role/list", "{}");
+        if (!anonymous.answer().contains("user name is empty")) {
+            return new Found(anonymous.succeeded() ? State.UNRESTRICTED : State.UNANSWERED, anonymous.answer());
+        }
+        EtcdCall call = etcd.callAsRoot("/v3/auth/role/list", "{}");
+        List<JsonElement> roles = call.list("roles").toList();
+        State state = call.succeeded() ? State.UNRESTRICTED : State.UNANSWERED;
+        if (roles.contains(new JsonPrimitive(MARK))) {
+            state = State.RESTRICTED;
+        } else if (roles.contains(new JsonPrimitive("client"))) {
+            state = State.UNMARKED;
+        }
+        return new Found(state, call.answer());
     }
 
     /** Returns the answer to the call that has failed. */
@@ -69,7 +111,8 @@ public record Restriction(TlsSite site) {
             }
         }
         // Clients may write all keys except the membership lock.
-        for (Request request : List.of(
+        return send(
+                etcd,
                 addRole("client"),
                 allowClients("READ", ALL, ALL),
                 allowClients("WRITE", ALL, EtcdClient.LOCK_KEY),
@@ -79,7 +122,12 @@ public record Restriction(TlsSite site) {
                 addRole("root"),
                 addUser("root"),
                 grantOwnRole("root"),
-                new Request("enable", "{}"))) {
+                new Request("enable", "{}"),
+                addRole(MARK));
+    }
+
+    private static Optional<String> send(LocalEtcd etcd, Request... requests) {
+        for (Request request : requests) {
             EtcdCall call = etcd.callAsRoot("/v3/auth/" + request.path(), request.body());
             if (!LocalEtcd.isDone(call)) {
                 return Optional.of(call.answer());

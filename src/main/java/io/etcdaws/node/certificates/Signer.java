@@ -12,11 +12,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -35,12 +35,15 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Signs certificates with the first certificate and key in a section of an authority. */
+/** Signs certificates with the first certificate and key in a section of an authority. Each is verified, and followed by its chain. */
 final class Signer {
+    static final String LOOPBACK = "127.0.0.1";
+
     private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(3650);
     private static final int SERIAL_BITS = 128;
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    private final Section section;
     private final X509Certificate certificate;
     private final PrivateKey key;
     private final Instant now;
@@ -50,6 +53,7 @@ final class Signer {
             throw new IOException(
                     "cannot sign a certificate: the authority has no key for its signer; nothing was changed");
         }
+        this.section = section;
         this.certificate = X509.certificate(section.text()).orElseThrow();
         this.key = X509.key(section.text()).orElseThrow();
         this.now = now;
@@ -69,25 +73,53 @@ final class Signer {
     String signNode(String nodeKey, Optional<String> commonName, String address, List<String> names)
             throws IOException {
         Stream<GeneralName> addresses =
-                Stream.of(address, "127.0.0.1").map(it -> new GeneralName(GeneralName.iPAddress, it));
+                Stream.of(address, LOOPBACK).distinct().map(it -> new GeneralName(GeneralName.iPAddress, it));
         Stream<GeneralName> hosts = Stream.concat(Stream.of("localhost"), names.stream())
                 .map(it -> new GeneralName(GeneralName.dNSName, it));
         GeneralNames all = new GeneralNames(Stream.concat(addresses, hosts).toArray(GeneralName[]::new));
         Instant end = now.plus(Renewal.nodeLifetime(RANDOM.nextInt()));
-        return sign(
-                draftLeaf(nodeKey, commonName, end, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth)
-                        .addExtension(Extension.subjectAlternativeName, false, all),
-                key);
+        return issue(draftLeaf(nodeKey, commonName, end, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth)
+                .addExtension(Extension.subjectAlternativeName, false, all));
     }
 
     /** It is valid as long as this signer. */
     String signClient(String clientKey, Optional<String> user) throws IOException {
         Instant end = certificate.getNotAfter().toInstant();
-        if (!end.isAfter(now)) {
-            throw new IOException(
-                    "cannot sign a certificate: the authority expired on " + end + "; nothing was changed");
+        return issue(draftLeaf(clientKey, user, end, KeyPurposeId.id_kp_clientAuth));
+    }
+
+    /**
+     * Issues a trial certificate for a node. Returns the faults of the authorities above this signer, which do not keep nodes from connecting.
+     */
+    List<String> trial(String address, List<String> names) throws IOException {
+        Verification trial = verification(signNode(X509.newKey(), Optional.empty(), address, names));
+        List<X509Certificate> chain = X509.chain(section);
+        List<String> warnings = new ArrayList<>();
+        for (int i = 1; i < chain.size(); i++) {
+            trial.faultOf(chain.get(i), i)
+                    .ifPresent(fault -> warnings.add("clients that trust only the root cannot connect: " + fault));
         }
-        return sign(draftLeaf(clientKey, user, end, KeyPurposeId.id_kp_clientAuth), key);
+        return warnings;
+    }
+
+    private String issue(X509v3CertificateBuilder draft) throws IOException {
+        String leaf = sign(draft, key);
+        TlsSources.refuse(verification(leaf)
+                .faultOfSigner(certificate)
+                .map(fault -> fault + "; nothing was changed. See 'What an authority needs' in docs/tls.md"));
+        StringBuilder chain = new StringBuilder(leaf);
+        for (X509Certificate intermediate : X509.intermediates(section)) {
+            try {
+                chain.append(X509.pem("CERTIFICATE", intermediate.getEncoded()));
+            } catch (GeneralSecurityException e) {
+                throw new IOException("cannot encode a certificate: " + e.getMessage(), e);
+            }
+        }
+        return chain.toString();
+    }
+
+    private Verification verification(String leaf) {
+        return new Verification(X509.certificate(leaf).orElseThrow(), now);
     }
 
     private X509v3CertificateBuilder draftLeaf(
@@ -98,18 +130,17 @@ final class Signer {
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                 .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
-        byte[] extension = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
-        if (extension != null) {
-            byte[] id = SubjectKeyIdentifier.getInstance(
-                            ASN1OctetString.getInstance(extension).getOctets())
-                    .getKeyIdentifier();
+        Optional<byte[]> extension = X509.extension(certificate, Extension.subjectKeyIdentifier);
+        if (extension.isPresent()) {
+            byte[] id = SubjectKeyIdentifier.getInstance(extension.get()).getKeyIdentifier();
             draft.addExtension(Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(id));
         }
         return draft;
     }
 
     private static X509v3CertificateBuilder draft(
-            X500Name issuer, X500Name subject, String subjectKey, Instant start, Instant end) throws IOException {
+            X500Name issuer, X500Name subject, String subjectKey, Instant now, Instant end) throws IOException {
+        Instant start = now.minus(Renewal.CLOCK_SKEW);
         SubjectPublicKeyInfo open = X509.publicKey(subjectKey).orElseThrow();
         BigInteger serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
         try {

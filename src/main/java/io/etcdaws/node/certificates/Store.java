@@ -2,6 +2,7 @@ package io.etcdaws.node.certificates;
 
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.SharedFile;
 import io.etcdaws.node.Downloads;
 import io.etcdaws.node.Machine;
 import io.etcdaws.os.Retry;
@@ -14,6 +15,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the sources of authorities and of clients' credentials. */
@@ -49,8 +51,15 @@ final class Store {
             case SECRET -> aws.getSecret(source);
             case PARAMETER -> unversioned(source, aws.getParameter(source));
             case BUCKET, SERVER -> unversioned(source, download(source));
-            case FILE -> unversioned(source, LimitedFile.readText(machine.path(absolute(source)), MAX_BYTES));
+            case FILE -> unversioned(source, readFile(absolute(source)));
         };
+    }
+
+    /** It may be in a directory of another user. A pipe is only read if the caller has opened it. */
+    private String readFile(String file) throws IOException {
+        return file.matches("/dev/stdin|/(dev|proc/self)/fd/\\d+")
+                ? LimitedFile.readText(machine.path(file), MAX_BYTES)
+                : SharedFile.named(machine.path(file)).readText(MAX_BYTES);
     }
 
     private String download(TlsSource source) throws IOException {
@@ -71,7 +80,7 @@ final class Store {
         if (source.kind() == TlsSource.Kind.SECRET) {
             writeSecret(replaced, content);
         } else if (read(source).equals(replaced)) {
-            machine.put(absolute(source), content, Machine.Access.PRIVATE);
+            new SharedFile(machine.path(absolute(source))).replace(content, Machine.Access.PRIVATE.mode());
         }
     }
 
@@ -99,7 +108,7 @@ final class Store {
         Retry retry = Retry.after(Storage.WRITE_PAUSES);
         StoredValue found;
         do {
-            found = read(replaced.source());
+            found = new StepsTaken(List.of("write " + replaced.source())).then(() -> read(replaced.source()));
         } while (Storage.isStale(found, replaced) && retry.pause());
         return found;
     }

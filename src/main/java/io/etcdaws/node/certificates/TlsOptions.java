@@ -4,6 +4,7 @@ import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.rules.certificates.TlsSource;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,13 @@ public record TlsOptions(Optional<String> authority, Optional<String> client, Li
             }
         }
         return new TlsOptions(stored.value(AUTHORITY), stored.value(CLIENT), stored.values(NAME));
+    }
+
+    /** Empty if setup has not run here, or if this user cannot read its options. */
+    public static List<String> readNames(Machine machine) throws IOException {
+        return Files.isReadable(machine.path(StoredOptions.FILE))
+                ? read(machine).names()
+                : List.of();
     }
 
     public TlsSource requireAuthority() throws IOException {

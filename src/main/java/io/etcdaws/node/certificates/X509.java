@@ -17,6 +17,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1BitString;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 import org.bouncycastle.asn1.pkcs.RSAPublicKey;
@@ -126,17 +129,44 @@ public final class X509 {
 
     /** Whether the first signer of this section has signed it. */
     static boolean isSigned(X509Certificate certificate, Section signers) {
-        Optional<X509Certificate> signer = certificate(signers.text())
-                .filter(it -> it.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
-        if (signer.isEmpty()) {
+        return certificate(signers.text())
+                .filter(signer -> hasSigned(signer, certificate))
+                .isPresent();
+    }
+
+    private static boolean hasSigned(X509Certificate signer, X509Certificate certificate) {
+        if (!signer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
         }
         try {
-            certificate.verify(signer.get().getPublicKey());
+            certificate.verify(signer.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    /** The first signer of a section, then the authority that has signed it, and so on, as far as the section has them. */
+    static List<X509Certificate> chain(Section signers) {
+        List<X509Certificate> all = certificates(signers.text());
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next = all.stream().findFirst();
+        while (next.isPresent() && !chain.contains(next.get())) {
+            X509Certificate last = next.get();
+            chain.add(last);
+            next = all.stream().filter(it -> hasSigned(it, last)).findFirst();
+        }
+        return chain;
+    }
+
+    /** What must follow a certificate, for those who trust only the root. */
+    static List<X509Certificate> intermediates(Section signers) {
+        return chain(signers).stream().filter(it -> !hasSigned(it, it)).toList();
+    }
+
+    static Optional<byte[]> extension(X509Certificate certificate, ASN1ObjectIdentifier id) {
+        return Optional.ofNullable(certificate.getExtensionValue(id.getId()))
+                .map(it -> ASN1OctetString.getInstance(it).getOctets());
     }
 
     /** What the first certificate says. */
@@ -145,6 +175,7 @@ public final class X509 {
                 .map(first -> new Issued(
                         isSigned(first, signers),
                         belongTogether(certificate, key),
+                        certificates(certificate).containsAll(intermediates(signers)),
                         first.getNotBefore().toInstant(),
                         first.getNotAfter().toInstant(),
                         names(first, GeneralName.iPAddress).map(Address::parse).collect(Collectors.toSet()),

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * All that {@code setup} works with. Tests replace each part.
@@ -46,7 +47,7 @@ public record Host(
     /** The certificates of this node. */
     public interface Certificates {
         /** Changes nothing. */
-        Tls checkAuthority(String source) throws IOException;
+        Tls checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException;
 
         /** Changes nothing. */
         void checkClient(String source) throws IOException;

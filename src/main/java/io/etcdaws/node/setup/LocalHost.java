@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The machine that this process runs on, with its way to AWS. */
@@ -113,8 +114,8 @@ public final class LocalHost implements Host.Cloud, Host.Certificates {
     }
 
     @Override
-    public Tls checkAuthority(String source) throws IOException {
-        return certificates().checkAuthority(source) == Authority.Format.SINGLE
+    public Tls checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException {
+        return certificates().checkAuthority(source, names, warnings) == Authority.Format.SINGLE
                 ? Tls.SINGLE_AUTHORITY
                 : Tls.SEPARATE_AUTHORITIES;
     }

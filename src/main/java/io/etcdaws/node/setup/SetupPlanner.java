@@ -37,7 +37,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
         }
         Tls tls = Tls.OFF;
         if (options.tlsAuthority().isPresent()) {
-            tls = host.certificates().checkAuthority(options.tlsAuthority().get());
+            tls = host.certificates().checkAuthority(options.tlsAuthority().get(), options.tlsNames(), host::say);
         } else if (options.tlsClient().isPresent()) {
             host.certificates().checkClient(options.tlsClient().get());
             tls = Tls.CLIENT;

@@ -28,12 +28,18 @@ public final class Acceptance {
 
     private static Optional<String> objectToContent(StoredValue found, Authority authority, Signers signers) {
         TlsSource source = found.source();
+        if (Stream.of(authority.members(), authority.clients(), authority.tokens())
+                .anyMatch(Section::hasEncryptedKey)) {
+            return Optional.of(
+                    source
+                            + " contains an encrypted key, and nodes have no password for it; nothing was changed. Decrypt it: openssl pkey -in KEY -out PLAIN");
+        }
         if (authority.format() == Authority.Format.SINGLE) {
             return signers.hasItsKey()
                     ? Optional.empty()
                     : Optional.of(
                             source
-                                    + " contains neither the output of 'etcd-aws certificates authority' nor a certificate with its key; nothing was changed");
+                                    + " contains neither the output of 'etcd-aws certificates authority' nor a certificate with its key; nothing was changed. In a chain, the certificate of the key must be the first");
         }
         boolean incomplete = Stream.of(authority.members(), authority.clients(), authority.tokens())
                 .anyMatch(Section::isEmpty);

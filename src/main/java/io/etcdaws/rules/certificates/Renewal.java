@@ -9,6 +9,9 @@ import java.util.Optional;
 
 /** Decides whether a certificate must be replaced. Each method returns the reason, or nothing if it stays. */
 public final class Renewal {
+    /** A new certificate begins this much earlier, for machines whose clock is behind. */
+    public static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
+
     private static final int NODE_DAYS = 365;
 
     /** Certificates that were issued together must not expire together. */
@@ -51,6 +54,9 @@ public final class Renewal {
         }
         if (!issued.hasItsKey()) {
             return Optional.of("its key is missing");
+        }
+        if (!issued.hasChain()) {
+            return Optional.of("it lacks the current intermediate authorities");
         }
         return now.isBefore(issued.start()) || now.isAfter(issued.end())
                 ? Optional.of("it is only valid from " + issued.start() + " to " + issued.end())

@@ -51,6 +51,11 @@ public record Section(String text) {
         return blocks("KEY-----");
     }
 
+    /** Whether the key that signs needs a password. */
+    boolean hasEncryptedKey() {
+        return keys().stream().limit(1).anyMatch(key -> key.contains("BEGIN ENCRYPTED") || key.contains(",ENCRYPTED"));
+    }
+
     /** All certificates, without keys and comments. */
     public String trusted() {
         return String.join("", certificates());

@@ -1,5 +1,7 @@
 package io.etcdaws.rules.certificates;
 
+import io.etcdaws.model.Passwords;
+
 /** Where an authority or a client's credentials are stored, as the operator has typed it. */
 public record TlsSource(String text) {
     public enum Kind {
@@ -35,6 +37,6 @@ public record TlsSource(String text) {
 
     @Override
     public String toString() {
-        return text;
+        return Passwords.hidden(text);
     }
 }

@@ -166,7 +166,7 @@ public final class SetupOptions {
         return value("--tls-client");
     }
 
-    List<String> tlsNames() {
+    public List<String> tlsNames() {
         return List.copyOf(tlsNames);
     }
 

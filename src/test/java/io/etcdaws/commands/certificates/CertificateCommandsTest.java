@@ -58,6 +58,14 @@ class CertificateCommandsTest {
         assertEquals("/etc/etcd-aws/pki/node.pem\n", commands.run("renew"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 22})
+    void thePasswordOfASourceIsNotPrinted(int exitCodeOfCurl) {
+        node.programs = command -> new Programs.Result(exitCodeOfCurl, "", "");
+        commands.assertFails("check --authority https://me:hunter2@keys.invalid/ca", "keys.invalid/ca");
+        assertFalse((commands.lines.results() + commands.lines.errors()).contains("hunter2"));
+    }
+
     @Test
     void noDryRunFillsAnEmptyAuthority() throws IOException {
         node.write(AUTHORITY, "");

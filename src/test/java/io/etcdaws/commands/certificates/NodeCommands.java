@@ -49,6 +49,13 @@ public final class NodeCommands {
         return lines.json().getAsJsonObject().get("steps").toString();
     }
 
+    /** Also checks that it changes no file. */
+    public void assertRefused(String line, String message) throws IOException {
+        Map<Path, String> before = node.files();
+        assertFails(line, message);
+        assertEquals(before, node.files());
+    }
+
     public void assertFails(String line, String message) {
         assertEquals(ExitCode.FAILED, node.clock.run(() -> lines.run("certificates " + line + " --output json")), line);
         String error = lines.json().getAsJsonObject().get("error").getAsString();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,15 @@ class NodeCertificatesTest {
     }
 
     @Test
+    void newCertificatesAndAuthoritiesAreValidForAClockThatIsBehind() throws IOException {
+        renew();
+        node.clock.now = node.clock.now.minus(Duration.ofMinutes(9));
+        assertHas(": OK", verify(node.path(PkiFile.NODE), PkiFile.CA, "sslserver"));
+        assertHas(": OK", verify(node.path(PkiFile.CLIENT), PkiFile.CLIENT_CA, "sslclient"));
+        assertEquals("", renew());
+    }
+
+    @Test
     void onlyRootAndEtcdReadKeysAndTokens() throws IOException {
         renew();
         for (PkiFile file : List.of(PkiFile.NODE_KEY, PkiFile.CLIENT, PkiFile.TOKEN, PkiFile.TOKEN_KEY)) {
@@ -152,7 +162,7 @@ class NodeCertificatesTest {
         node.write(AUTHORITY, "");
         Map<Path, String> before = node.files();
         RenewalPlan overtaken = certificates.plan(member());
-        assertEquals(Authority.Format.SECTIONS, certificates.checkAuthority(AUTHORITY));
+        assertEquals(Authority.Format.SECTIONS, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals(before, node.files());
         renew();
         Map<Path, String> after = node.files();
@@ -181,9 +191,19 @@ class NodeCertificatesTest {
         assertHas(": OK", verify(file, PkiFile.CLIENT_CA, "sslclient"));
         assertHas("unable to get local issuer", verify(file, PkiFile.CA, "sslclient"));
 
-        node.write(
-                "/signed.pem",
-                new Signer(client.identity(), node.clock.now).signClient(X509.newKey(), Optional.of("root")));
+        openssl(
+                "req",
+                "-new",
+                "-key",
+                file,
+                "-CA",
+                file,
+                "-CAkey",
+                file,
+                "-subj",
+                "/CN=root",
+                "-out",
+                node.machine.path("/signed.pem"));
         assertHas(
                 "verification failed",
                 openssl(
@@ -232,7 +252,7 @@ class NodeCertificatesTest {
     @Test
     void aMemberOfEee2aa00KeepsItsCertificateAndTheCommonName() throws IOException {
         node.restore("eee2aa00", "member");
-        assertEquals(Authority.Format.SINGLE, certificates.checkAuthority(AUTHORITY));
+        assertEquals(Authority.Format.SINGLE, certificates.checkAuthority(AUTHORITY, List.of(), Assertions::fail));
         assertEquals("client.pem", renew("etcd.example.internal"));
         Files.delete(node.path(PkiFile.NODE));
         assertEquals("node.pem client.pem", renew());

@@ -1,10 +1,13 @@
 package io.etcdaws.node.certificates;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs;
 import io.etcdaws.os.FakeClock;
 import io.etcdaws.rules.certificates.PkiFile;
+import io.etcdaws.rules.certificates.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,12 +33,14 @@ public final class TestNode {
     /** The result of all programs but ip and chown. */
     public Function<List<String>, Programs.Result> programs = command -> new Programs.Result(0, "", "");
 
+    public Function<Path, Programs.Result> chown = file -> new Programs.Result(0, "", "");
+
     public TestNode(Path root) {
         machine = new Machine(root, (command, variables) -> {
             calls.add(String.join(" ", command));
             return switch (command.get(0)) {
                 case "ip" -> new Programs.Result(0, "192.0.2.1 dev eth0 src " + address + " uid 0", "");
-                case "chown" -> new Programs.Result(0, "", "");
+                case "chown" -> chown.apply(Path.of(command.get(command.size() - 1)));
                 default -> programs.apply(command);
             };
         });
@@ -82,6 +87,31 @@ public final class TestNode {
             }
         }
         return all;
+    }
+
+    /**
+     * Lets OpenSSL create a certificate for 30 days. Returns it with its key, which is also the content of /root/NAME.pem.
+     *
+     * @param signer the name of an earlier one, or empty for a root
+     * @param extensions with spaces between them
+     */
+    public Section certify(String name, String signer, String extensions) throws IOException {
+        List<Object> words = new ArrayList<>(List.of(
+                ("req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN="
+                                + name)
+                        .split(" ")));
+        if (!signer.isEmpty()) {
+            Path file = machine.path("/root/" + signer + ".pem");
+            words.addAll(List.of("-CA", file, "-CAkey", file));
+        }
+        Stream.of(extensions.split(" "))
+                .filter(it -> !it.isEmpty())
+                .forEach(it -> words.addAll(List.of("-addext", it)));
+        Section made = new Section(openssl(words.toArray()));
+        assertEquals(1, made.certificates().size(), made.text());
+        String content = made.trusted() + made.keys().get(0);
+        write("/root/" + name + ".pem", content);
+        return new Section(content);
     }
 
     /** Returns what it prints, also if it fails. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A machine in a directory, with the package installed. Its programs succeed and print nothing, unless a test says otherwise. */
@@ -183,7 +184,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
-    public Tls checkAuthority(String source) throws IOException {
+    public Tls checkAuthority(String source, List<String> names, Consumer<String> warnings) throws IOException {
         checkClient(source);
         return authority;
     }

@@ -22,7 +22,13 @@ class RenewalTest {
 
     private static Optional<Issued> issued(boolean isSigned, boolean hasItsKey) {
         return Optional.of(new Issued(
-                isSigned, hasItsKey, START, END, Set.of(Address.parse("fd00:0:0:0:0:0:0:2")), Set.of("etcd.internal")));
+                isSigned,
+                hasItsKey,
+                true,
+                START,
+                END,
+                Set.of(Address.parse("fd00:0:0:0:0:0:0:2")),
+                Set.of("etcd.internal")));
     }
 
     @ParameterizedTest
