@@ -16,11 +16,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Another program. It is killed with its children when it is closed, or when this process ends. As in {@link Threads}, an
+ * Another program. When it is closed, or this process ends, it and its children get SIGTERM, and soon SIGKILL. As in {@link Threads}, an
  * interrupted thread gets a {@link CancellationException}.
  */
 public final class ChildProcess implements Closeable {
     private static final Duration POLL = Duration.ofMillis(20);
+
+    /** Shorter than the time that this process has for its own end. */
+    private static final Duration TIME_TO_CLEAN_UP = Duration.ofSeconds(2);
 
     /** A process that waits for a hanging disk cannot die. */
     private static final Duration TIME_TO_DIE = Duration.ofSeconds(10);
@@ -46,6 +49,7 @@ public final class ChildProcess implements Closeable {
 
     private final String name;
     private final Process process;
+    private volatile Duration grace = TIME_TO_CLEAN_UP;
 
     private ChildProcess(ProcessBuilder command) throws IOException {
         name = command.command().get(0);
@@ -64,8 +68,9 @@ public final class ChildProcess implements Closeable {
         return AtExit.open(() -> new ChildProcess(command));
     }
 
-    /** Lets a shell kill the program if this process dies without cleaning up, as after {@code kill -9}. */
+    /** For a program that has nothing to clean up. It gets SIGKILL at once, and from a shell if this process dies of {@code kill -9}. */
     public ChildProcess guarded() {
+        grace = Duration.ZERO;
         try {
             Process guard = new ProcessBuilder("/bin/sh", "-c", GUARD, String.valueOf(process.pid())).start();
             var unused = process.onExit().thenRun(guard::destroyForcibly);
@@ -138,22 +143,43 @@ public final class ChildProcess implements Closeable {
 
     @Override
     public synchronized void close() {
-        kill(process);
+        end(process, grace);
         AtExit.remove(this);
     }
 
     /** Kills a process and then its descendants, and waits for their end, even in an interrupted thread. */
     public static void kill(Process root) {
+        end(root, Duration.ZERO);
+    }
+
+    private static void end(Process root, Duration grace) {
         List<ProcessHandle> tree = new ArrayList<>(root.isAlive() ? List.of(root.toHandle()) : List.of());
-        for (int i = 0; i < tree.size(); i++) {
-            tree.addAll(
-                    tree.get(i).descendants().filter(it -> !tree.contains(it)).toList());
-            tree.get(i).destroyForcibly();
+        if (!grace.isZero()) {
+            signal(tree, ProcessHandle::destroy);
+            awaitEnd(root, grace, tree, grace);
         }
+        signal(tree, ProcessHandle::destroyForcibly);
+        awaitEnd(root, TIME_TO_DIE, tree, TIME_FOR_ORPHANS);
+    }
+
+    /** Adds the descendants first, because they cannot be found after the end of their parent. */
+    private static void signal(List<ProcessHandle> tree, Consumer<ProcessHandle> signal) {
+        for (int i = 0; i < tree.size(); i++) {
+            if (tree.get(i).isAlive()) {
+                tree.addAll(tree.get(i)
+                        .descendants()
+                        .filter(it -> !tree.contains(it))
+                        .toList());
+                signal.accept(tree.get(i));
+            }
+        }
+    }
+
+    private static void awaitEnd(Process root, Duration forRoot, List<ProcessHandle> tree, Duration forAll) {
         long began = System.nanoTime();
         boolean interrupted = Thread.interrupted();
-        while ((root.isAlive() && !hasPassed(TIME_TO_DIE, began))
-                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !hasPassed(TIME_FOR_ORPHANS, began))) {
+        while ((root.isAlive() && !hasPassed(forRoot, began))
+                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !hasPassed(forAll, began))) {
             LockSupport.parkNanos(POLL.toNanos());
         }
         if (interrupted) {

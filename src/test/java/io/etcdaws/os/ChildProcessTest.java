@@ -40,4 +40,16 @@ class ChildProcessTest {
         assertTrue(task.result().join(), "the thread stays interrupted");
         program.awaitEnd();
     }
+
+    @Test
+    void aProgramGetsSigtermFirstAndIsKilledIfItGoesOn() throws IOException {
+        ChildProcess child = ChildProcess.start(
+                new ProcessBuilder("sh", "-c", "trap 'echo cleaned' TERM; echo; while :; do sleep 600 & wait; done"));
+        assertEquals('\n', child.process().getInputStream().read());
+
+        child.close();
+
+        assertEquals(128 + 9, child.process().exitValue());
+        assertEquals("cleaned", child.process().inputReader().readLine());
+    }
 }
