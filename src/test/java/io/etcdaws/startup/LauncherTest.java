@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -137,6 +138,38 @@ final class LauncherTest {
                 errors.contains(
                         "is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): " + TypedPath.NOT_ENCODABLE),
                 errors);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void rootRunsNothingThatTheSettingsOfAnotherUserName() throws Exception {
+        Path theirs = Files.setAttribute(Files.createFile(directory.resolve("env")), "unix:uid", 65534);
+        script("bin/setpriv", "printf %s \"$1 $A\"");
+        environment.putAll(Map.of("ETCD_AWS_JAVA_HOME", directory + "/jdk", "JVM_JAR", directory + "/etcd-aws.jar"));
+
+        for (Path settings : List.of(theirs, Files.createSymbolicLink(directory.resolve("link"), theirs))) {
+            environment.put("JVM_SETTINGS", settings.toString());
+            assertEquals(List.of("--reuid=etcd "), launch("A=planted", "--once").variables());
+            List<String> ofRoot =
+                    launch("JAVA_HOME=/planted\nNO_PROXY=a", "certificates").variables();
+            assertTrue(ofRoot.contains("NO_PROXY=a"));
+            assertFalse(ofRoot.contains("JAVA_HOME=/planted"));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void rootNeitherWritesNorUsesAnArchiveInADirectoryOfAnotherUser() throws Exception {
+        Path theirs = Files.setAttribute(Files.createDirectory(directory.resolve("cache")), "unix:uid", 65534);
+        Path archive = Files.createSymbolicLink(theirs.resolve("archive"), script("bin/setpriv", "printf %s \"$*\""));
+        environment.remove("JVM_ARCHIVE");
+
+        assertTrue(launch("JVM_ARCHIVE=" + archive, "--launcher-archive")
+                .variables()
+                .get(0)
+                .matches("--reuid=etcd .* --launcher-archive"));
+        assertFalse(
+                launch("JVM_ARCHIVE=" + archive, "--once").variables().get(0).contains(archive.toString()));
     }
 
     private static void assertHasTheVariablesOf(String text, Result result) {
