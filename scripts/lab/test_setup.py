@@ -8,7 +8,7 @@ import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from report_targets import VARIABLES
-from scratch_root import ScratchRoot
+from scratch_root import STUBS, ScratchRoot
 from server import aws_cli_settings
 from test_node_formats import AUTHORITY, NodeTest
 from test_templates import Rendering, Template
@@ -45,6 +45,22 @@ class LauncherTest(NodeTest):
         self.assertNotIn("socks5", said)
         self.assertRegex(root.read("/calls"), r"(?s)setpriv --reuid=etcd [^\n]* snapshot save --if-upgrading .*Status=SUCCESS")
         self.assertEqual(1, root.read("/calls").count("setpriv "))
+
+
+class InterruptTest(NodeTest):
+    def test_aSignalEndsTheStepPutsEveryFileBackAndLeavesNoWorkDirectory(self) -> None:
+        root = self.node("eee2aa00")
+        root.write("/stubs/time", "")
+        second = "etcd-aws setup --again 2>/root/second >&2"
+        hang = f"{second}; trap 'echo cleaned up >>/calls; exit 1' TERM; kill $PPID; sleep 600 & wait"
+        root.stub("systemctl", f"if [[ $1 == daemon-reload ]] && mkdir /root/once; then {hang}; fi\n{STUBS['systemctl']}")
+        state = "find /etc/{etcd*,sys*} /opt/etcd-aws /usr/local/bin /var/lib/etcd* /root/work -printf '%p %u %g %m %l ' -type f -printf '%s %T@\\n' -o -print"
+        before = root.run(f"mkdir /root/work; {state} | sort")
+        said = root.run("JVM_OPTIONS=-Djava.io.tmpdir=/root/work etcd-aws setup --again --tls-name new.internal --set A=b; exit", 143)
+        self.assertRegex(said, "(?s)write /etc/etcd-aws/etcd-aws.env.*interrupted. This node is as it was before. ")
+        self.assertRegex(root.read("/calls"), "(?s)cleaned up.*daemon-reload")
+        self.assertIn("another etcd-aws setup is running", root.read("/root/second"))
+        self.assertEqual(before, root.run(f"{state} | sort"))
 
 
 class PackagesTest(NodeTest):

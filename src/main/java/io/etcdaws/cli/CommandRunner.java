@@ -6,6 +6,7 @@ import io.etcdaws.config.ConfigurationException;
 import io.etcdaws.config.TypedPath;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
+import io.etcdaws.model.Passwords;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -30,7 +31,10 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             report.problem().ifPresent(why -> log().error("{} (exit code {})", why, code.code()));
             return code;
         } catch (Misuse e) {
-            return refuse(e.getMessage() + " (see " + parser.command().usage().fullName() + " --help)", format);
+            return refuse(
+                    Passwords.hidden(String.valueOf(e.getMessage())) + " (see "
+                            + parser.command().usage().fullName() + " --help)",
+                    format);
         } catch (ConfigurationException e) {
             return refuse("configuration error: " + e.getMessage(), format);
         } catch (InvalidPathException e) {

@@ -3,15 +3,14 @@ package io.etcdaws.commands;
 import io.etcdaws.cli.Change;
 import io.etcdaws.cli.Misuse;
 import io.etcdaws.cli.Option;
+import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.node.setup.Host;
-import io.etcdaws.node.setup.Installer;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupPlanner;
 import io.etcdaws.node.setup.SetupRun;
-import io.etcdaws.node.setup.StackReport;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Restart;
 import java.io.IOException;
@@ -28,7 +27,7 @@ record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
         return Usage.of("setup", "Configure and start etcd and etcd-aws on this machine.")
                 .withDetails(
                         "Run it as root. You can run it again: it only changes what is different, and only restarts a running etcd"
-                                + " with --restart-etcd.",
+                                + " with --restart-etcd. A run that fails or is interrupted undoes its changes, unless etcd may have used them.",
                         "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
                         "Exit codes: 0 success, 1 failure, 2 wrong usage.")
                 .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
@@ -38,24 +37,40 @@ record SetupCommand(Host.Opener hosts) implements Change<SetupCommand.Plan> {
     }
 
     @Override
+    public Report run(Session session) throws Exception {
+        if (session.invocation().has(Options.DRY_RUN)) {
+            return Change.super.run(session);
+        }
+        SetupRun run = start(session);
+        run.installAgent();
+        return apply(planOf(run), session);
+    }
+
+    @Override
     public Plan plan(Session session) throws IOException, CommandFailed, Misuse {
-        SetupRun run = SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
+        return planOf(start(session));
+    }
+
+    private SetupRun start(Session session) throws IOException, CommandFailed, Misuse {
+        return SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
+    }
+
+    private static Plan planOf(SetupRun run) throws CommandFailed, Misuse {
         return new Plan(run, run.attempt(new SetupPlanner(run.host(), run.options())::plan));
     }
 
     @Override
     public Report describe(Plan plan) {
-        return plan.steps().describe();
+        return plan.steps().describe(plan.run().host());
     }
 
     @Override
     public Report apply(Plan plan, Session session) throws CommandFailed, Misuse {
         SetupRun run = plan.run();
-        return run.attempt(() -> {
-            List<String> changed = new Installer(run.host(), plan.steps()).apply();
-            new StackReport(run.host(), run.options()).succeedWhenReady();
-            return Report.of("", new Result(changed, plan.steps().restart()));
-        });
+        return Report.of(
+                "",
+                new Result(
+                        run.attempt(() -> run.apply(plan.steps())), plan.steps().restart()));
     }
 
     @Override

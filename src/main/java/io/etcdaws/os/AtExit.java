@@ -64,6 +64,7 @@ public final class AtExit {
 
     /** Call it before {@link Runtime#halt}, which waits for no shutdown hook. */
     public static synchronized void closeAll() {
+        ExitDelay.awaitAll();
         OPENING.writeLock().lock();
         try {
             begun = true;

@@ -96,7 +96,7 @@ class SetupCommandTest {
 
     @Test
     void aFailedCheckComesBeforeEveryChange() throws IOException {
-        String options = everything().replace(SIGNAL, "");
+        String options = everything().replace(SIGNAL, "").replace("--session-manager", "");
         host.write("/dev/used", "data");
 
         setup.refuses(options + "--data-device /dev/used", 1, "is not blank, and etcd-aws setup did not format it");
@@ -146,7 +146,9 @@ class SetupCommandTest {
     @Test
     void aDiskThatGetsContentAfterThePlanIsNotFormatted() throws IOException {
         String options = everything();
-        host.on("dpkg", command -> new Result(0, host.write("/dev/b", "data").toString(), ""));
+        host.on(
+                "systemctl try-restart",
+                command -> new Result(0, host.write("/dev/b", "data").toString(), ""));
 
         setup.fails(options, 1, "/dev/b is no longer blank");
         assertEquals(List.of(), host.calls("mkfs"));
@@ -221,12 +223,12 @@ class SetupCommandTest {
         assertReported("for-install " + SIGNAL + "--tls-authority /missing", 1, "cannot read /missing");
         assertReported("for-install --failed 'no package' " + SIGNAL, 1, "no package");
         host.exits("/opt/etcd-aws/etcd-aws snapshot save --if-upgrading", 8);
-        assertReported(SIGNAL, 1, "an upgrade needs a snapshot: it said no");
+        assertReported(SIGNAL, 1, "an upgrade needs a snapshot: it said no. The changes stay.*");
         host.exits("curl", 7);
         host.prints("journalctl -q -t etcd-aws ", "waiting for 3 instances\n");
-        assertReported("--again", 1, "not ready after 900 s.*waiting for 3 instances /");
+        assertReported("--again", 1, "not ready after 900 s.*waiting for 3 instances / . The changes stay.*");
         host.exits("chown", 1);
-        assertReported(SIGNAL, 1, "chown etcd:etcd .* it said no");
+        assertReported(SIGNAL, 1, "chown etcd:etcd .* it said no. This node is as it was before.*");
     }
 
     @Test
@@ -234,5 +236,85 @@ class SetupCommandTest {
         host.write("/etc/etcd-aws/setup.options", "--role\nmember\n--tls-key-type\nrsa\n");
 
         setup.refuses("--again", 2, "unknown option --tls-key-type, which a later version");
+    }
+
+    @Test
+    void theAgentComesBeforeTheDownloadsAndChecksAndIsNamedIfTheyFail() throws IOException {
+        host.downloads.put(
+                "https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_/amazon-ssm-agent.deb",
+                host.write("/dev/used", "data"));
+        setup.refuses("--session-manager --role nonsense", 2, "--role must be");
+
+        setup.fails("--session-manager --etcd 3.6.17", 1, "cannot fetch");
+        assertEquals(1, host.calls("apt-get").size());
+        setup.lines.environment.put("INSTALLED_FOR_SETUP", "Java");
+        setup.fails(
+                "--session-manager --data-device /dev/used",
+                1,
+                "nothing but Java and the Session Manager agent was changed");
+    }
+
+    @Test
+    void aDiskIsNotMountedOverDataButAfterItWasMovedAway() throws IOException {
+        setup.succeeds("");
+        host.write("/dev/b", BLANK);
+        host.write("/var/lib/etcd/member/snap/db", "data");
+
+        for (String more : List.of("", "--dry-run")) {
+            setup.refuses(
+                    "--again --data-device /dev/b " + more, 1, "would hide the data in /var/lib/etcd. To move it");
+        }
+        Files.move(host.machine.path("/var/lib/etcd"), host.machine.path("/var/lib/etcd.old"));
+        setup.succeeds("--again --data-device /dev/b --no-start --signal ''");
+        assertEquals(List.of("mount /var/lib/etcd"), host.calls("mount "));
+    }
+
+    @Test
+    void dataThatComesAfterThePlanIsNotHiddenEither() throws IOException {
+        host.on(
+                "mkfs",
+                command -> new Result(
+                        0, host.write("/var/lib/etcd/member/snap/db", "data").toString(), ""));
+
+        setup.fails(everything(), 1, "as it was before, except for the formatting of /dev/b");
+        assertEquals(List.of(), host.calls("mount "));
+    }
+
+    @Test
+    void eachSettingThatGoesIsShownAndAMemberKeepsThoseThatItNeeds() throws IOException {
+        String needed = "--tls-authority /ca --cluster-token prod ";
+        setup.succeeds(needed + "--metrics --etcd-set ETCD_A=1 --set B=1");
+        setup.succeeds("--dry-run");
+        assertTrue(setup.lines.results().contains("would remove ETCD_CERT_FILE from /etc/etcd-aws/etcd.env"));
+        host.write("/var/lib/etcd/member/snap/db", "data");
+        host.write("/etc/etcd-aws/etcd-aws.env", host.read("/etc/etcd-aws/etcd-aws.env") + "BROKEN='\n");
+
+        setup.refuses("--cluster-token prod", 1, "the other nodes could no longer talk to it");
+        setup.refuses("for-install --tls-authority /ca", 1, "ETCD_AWS_ETCD_CLUSTER_TOKEN");
+        String said = setup.succeeds(needed + "--set B=2");
+        for (String change : List.of("remove --metrics from", "remove ETCD_A from", "change B from 1 to 2 in")) {
+            assertTrue(said.contains(change), said);
+        }
+    }
+
+    @Test
+    void noPasswordIsPrintedOrReported() throws IOException {
+        setup.succeeds("");
+        String url = "https://me:hunter2@files.invalid/etcd?signature=hunter2";
+        String options = SIGNAL + host.release(url, program("amd", ""))
+                + " --set HTTPS_PROXY=me:hunter2@proxy --set ETCD_AWS_ETCD_PASSWORD=hunter2 ";
+
+        for (String more : List.of(
+                "--dry-run",
+                "--dry-run --output json",
+                "--etcd-sha256 " + "0".repeat(64),
+                url,
+                "--tls-client " + url + " --tls-authority /ca",
+                "")) {
+            host.clock.run(() -> setup.lines.run("setup " + options + more));
+            String said = setup.lines.results() + setup.lines.errors();
+            assertTrue(said.contains("https://***@files.invalid/etcd?***"), said);
+            assertFalse((said + host.read("/dev/console") + host.calls("aws")).contains("hunter2"), said);
+        }
     }
 }

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Runs {@code setup} on a {@link FakeHost}. */
 final class SetupFixture {
-    private static final String READING =
+    static final String READING =
             "id |uname |mountpoint |blkid |lsblk |date |curl |fetch |systemctl (show|cat|-q is-)|.* --version";
 
     final FakeHost host;

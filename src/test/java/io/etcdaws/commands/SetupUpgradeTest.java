@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class SetupUpgradeTest {
     private SetupFixture setup;
     private FakeHost host;
     private String upgrade;
-    private String oldOptions;
+    private Map<String, String> before;
 
     private static String etcd(String version) {
         return program("amd", "etcd Version: " + version);
@@ -36,7 +37,6 @@ class SetupUpgradeTest {
         setup = new SetupFixture(directory);
         host = setup.host;
         setup.succeeds(host.release("/old", etcd("3.5.16")));
-        oldOptions = host.read("/etc/etcd-aws/setup.options");
         host.write("/proc/7/exe", etcd("3.5.16"));
         host.write("/var/lib/etcd/member/snap/db", "");
         host.write(OLDER_SNAPSHOT, "");
@@ -44,7 +44,15 @@ class SetupUpgradeTest {
         host.etcdVersions = "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}";
         host.on(SAVE, command -> new Result(0, "saved " + host.write(command.get(3), ""), ""));
         runs(7);
-        upgrade = "--again --restart-etcd 5m --etcd-set ETCD_A=b " + host.release("/new", etcd("3.6.17"));
+        upgrade = "--again --restart-etcd 5m --etcd-set ETCD_A=b " + host.release("/new", etcd("3.6.17"))
+                + " --set B=c --metrics";
+        before = withoutSnapshots();
+    }
+
+    private Map<String, String> withoutSnapshots() throws IOException {
+        Map<String, String> files = host.files();
+        files.keySet().removeIf(name -> name.contains("before-upgrade-"));
+        return files;
     }
 
     private void runs(long process) {
@@ -60,11 +68,7 @@ class SetupUpgradeTest {
     }
 
     private void assertRolledBack(boolean restarted) throws IOException {
-        assertEquals(etcd("3.5.16"), host.read("/usr/local/bin/etcd"));
-        assertEquals("etcdctl of " + etcd("3.5.16"), host.read("/usr/local/bin/etcdctl"));
-        assertEquals(oldOptions, host.read("/etc/etcd-aws/setup.options"));
-        assertFalse(host.read("/etc/etcd-aws/etcd.env").contains("ETCD_A"));
-        assertFalse(Files.exists(host.machine.path("/opt/etcd-aws/etcd.sha256")));
+        assertEquals(before, withoutSnapshots());
         assertEquals(
                 restarted ? List.of("timeout 300 systemctl restart etcd.service") : List.of(), host.calls("timeout"));
     }
@@ -153,5 +157,46 @@ class SetupUpgradeTest {
         setup.refuses(upgrade, 1, "etcd does not run on this node");
         setup.succeeds("--again --restart-etcd 5m");
         assertEquals(List.of("timeout 5m systemctl start etcd.service"), host.calls("timeout"));
+    }
+
+    @Test
+    void theOldVersionIsAdvisedOnlyWhileItCanStart() throws IOException {
+        restartEnds(7, 8);
+        setup.fails(
+                upgrade,
+                1,
+                "while a member still runs etcd 3.5, run etcd-aws setup --again --etcd OLD, and then systemctl");
+
+        runs(7);
+        host.on(RESTART, command -> {
+            runs(8);
+            host.etcdVersions = host.etcdVersions.replace("3.5", "3.6");
+            return new Result(7, "", "");
+        });
+        setup.fails(upgrade, 1, "so etcd 3.5 no longer starts with this data. To go back, restore the snapshot");
+        assertFalse(setup.lines.results().contains("--etcd OLD"));
+    }
+
+    @Test
+    void aVersionThatAnEarlierRunHasInstalledIsRolledBackToo() throws IOException {
+        setup.succeeds(upgrade.replace("--restart-etcd 5m", ""));
+        restartEnds(7, 0);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            runs(7);
+            setup.fails(upgrade, 1, "putting the old version and settings of etcd back");
+            assertEquals(etcd("3.5.16"), host.read("/usr/local/bin/etcd"));
+        }
+    }
+
+    @Test
+    void theProgramOfTheProcessIsNeverCopied() throws IOException {
+        Path planted = host.write("/proc/7/exe", "planted");
+        restartEnds(7, 0);
+
+        setup.fails(upgrade, 1, "root has no copy of the etcd that ran");
+
+        Files.writeString(planted, etcd("3.5.16"));
+        assertRolledBack(true);
     }
 }

@@ -61,4 +61,24 @@ class MachineTest {
         assertTrue(String.valueOf(failure.getMessage()).endsWith("failed with exit code 3: no"), failure.getMessage());
         assertEquals(127, programs.run(root.resolve("missing").toString()).exitCode());
     }
+
+    @Test
+    void thePasswordOfAUrlReachesCurlInAFileAndIsNotInTheFailure() {
+        String url = "https://me:hunter2@files.invalid/a";
+        Programs curl = (command, variables) -> {
+            assertFalse(command.toString().contains("hunter2"));
+            assertEquals(
+                    "url = \"" + url + "\"\n",
+                    Files.readString(Path.of(command.get(command.size() - 1).substring("-K".length()))));
+            return new Programs.Result(22, "", "denied");
+        };
+        Downloads downloads = new Downloads(curl, Map.of(), () -> {
+            throw new AssertionError("AWS is not needed");
+        });
+
+        assertEquals(
+                "cannot fetch https://***@files.invalid/a: denied",
+                assertThrows(IOException.class, () -> downloads.fetch(url, root.resolve("a")))
+                        .getMessage());
+    }
 }

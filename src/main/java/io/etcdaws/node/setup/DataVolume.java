@@ -2,17 +2,22 @@ package io.etcdaws.node.setup;
 
 import static io.etcdaws.rules.setup.Layout.DATA;
 
+import io.etcdaws.files.AtomicFile;
+import io.etcdaws.files.Links;
 import io.etcdaws.model.Shell;
 import io.etcdaws.node.Programs;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Disks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds, formats and mounts the disk for etcd's data. */
 record DataVolume(Host host) {
@@ -25,11 +30,11 @@ record DataVolume(Host host) {
 
     /** Empty if a disk is mounted already. */
     Optional<Mount> plan(String wanted) throws IOException, CommandFailed {
-        if (host.programs().succeeds("mountpoint", "-q", host.path(DATA).toString())) {
+        if (isMounted()) {
             return Optional.empty();
         }
         String device = wanted.equals("auto") ? choose() : wanted;
-        if (!Files.exists(host.path(device))) {
+        if (!Files.exists(Links.resolve(host.path(device)))) {
             throw Host.failure("the device " + device + " does not exist");
         }
         boolean blank = isBlank(device);
@@ -37,7 +42,33 @@ record DataVolume(Host host) {
             throw Host.failure(device + " is not blank, and etcd-aws setup did not format it; nothing was changed."
                     + " If you need nothing on it, run: mkfs.ext4 -L " + LABEL + " " + Shell.quote(device));
         }
-        return Optional.of(new Mount(device, blank));
+        Mount mount = new Mount(device, blank);
+        requireNothingHidden(mount);
+        return Optional.of(mount);
+    }
+
+    /** Whether this node has a disk whose data cannot be seen now. */
+    boolean isUnmounted() throws IOException {
+        return isIn(host.machine().read(FSTAB).orElse(""))
+                && !isMounted()
+                && host.programs().succeeds("blkid", "-L", LABEL);
+    }
+
+    private static boolean isIn(String table) {
+        return table.lines().anyMatch(line -> line.matches("LABEL=" + LABEL + "\\s.*"));
+    }
+
+    private boolean isMounted() throws IOException {
+        return host.programs().succeeds("mountpoint", "-q", host.path(DATA).toString());
+    }
+
+    private void requireNothingHidden(Mount mount) throws IOException, CommandFailed {
+        try (Stream<Path> entries = Files.exists(host.path(DATA)) ? Files.list(host.path(DATA)) : Stream.empty()) {
+            List<String> names =
+                    entries.map(it -> String.valueOf(it.getFileName())).toList();
+            Host.refuse(Disks.whyHidesData(
+                    mount.device(), mount.format(), names, host.systemd().etcdProcess() != 0));
+        }
     }
 
     private String labelOf(String device) throws IOException {
@@ -95,22 +126,46 @@ record DataVolume(Host host) {
         return Disks.isBlank(blkid, blocks, false);
     }
 
-    void mount(Mount mount) throws IOException, CommandFailed {
+    NodeChange mounting(Mount mount) {
+        String what = mount.format() ? "format " + mount.device() + " and mount it" : "mount " + mount.device();
+        return new NodeChange(what + " at " + DATA, back -> mount(mount, back));
+    }
+
+    private void mount(Mount mount, WayBack back) throws IOException, CommandFailed {
         if (mount.format()) {
             // The plan may be minutes old, and this cannot be undone.
             if (!isBlank(mount.device())) {
                 throw Host.failure(mount.device() + " is no longer blank, so it was not formatted. Run this again");
             }
             host.say("making a file system on " + mount.device());
+            back.cannotUndo("the formatting of " + mount.device());
             host.programs().require("mkfs.ext4", "-q", "-m", "1", "-L", LABEL, mount.device());
         }
+        requireNothingHidden(mount); // etcd may have started since the plan.
+        back.keep(DATA);
+        host.machine().createDirectories(host.path(DATA));
         String table = host.machine().read(FSTAB).orElse("");
-        if (table.lines().noneMatch(line -> line.matches("LABEL=" + LABEL + "\\s.*"))) {
+        if (!isIn(table)) {
             String line =
                     "LABEL=" + LABEL + " " + DATA + " ext4 defaults,noatime,nofail,x-systemd.device-timeout=60s 0 2\n";
             String separator = table.isEmpty() || table.endsWith("\n") ? "" : "\n";
-            Files.writeString(host.path(FSTAB), separator + line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Path file = Links.resolve(host.path(FSTAB));
+            back.keep(file);
+            AtomicFile.replace(file, (out, temporary) -> {
+                // The table may have passwords, and any encoding.
+                boolean exists = Files.exists(file);
+                out.write(exists ? Files.readAllBytes(file) : new byte[0]);
+                out.write((separator + line).getBytes(StandardCharsets.UTF_8));
+                Files.setPosixFilePermissions(
+                        temporary,
+                        exists ? Files.getPosixFilePermissions(file) : PosixFilePermissions.fromString("rw-r--r--"));
+            });
         }
+        back.add(() -> {
+            if (isMounted()) {
+                host.programs().require("umount", host.path(DATA).toString());
+            }
+        });
         host.programs().require("mount", host.path(DATA).toString());
     }
 }

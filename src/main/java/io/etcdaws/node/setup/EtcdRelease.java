@@ -1,5 +1,6 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.Passwords;
 import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Layout;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /**
  * The etcd that the options name.
  *
+ * @param source for messages, without a password
  * @param programs the unpacked files, by the path where they belong; empty if this release is installed
  */
 record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
@@ -49,11 +51,13 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
         boolean installed =
                 host.machine().read(Layout.ETCD_CHECKSUM).orElse("").strip().equals(checksum)
                         && Files.isExecutable(host.path(Layout.ETCD));
-        return Optional.of(new EtcdRelease(source, checksum, installed ? Map.of() : unpack(host, source, checksum)));
+        return Optional.of(new EtcdRelease(
+                Passwords.hidden(source), checksum, installed ? Map.of() : unpack(host, source, checksum)));
     }
 
     private static String publishedChecksum(Host host, String list, String name) throws IOException, CommandFailed {
         Path sums = host.work().resolve("sums");
+        host.say("fetching " + list);
         host.cloud().fetch(list, sums);
         return Files.readAllLines(sums).stream()
                 .filter(line -> line.endsWith(" " + name))
@@ -65,6 +69,7 @@ record EtcdRelease(String source, String checksum, Map<String, Path> programs) {
     private static Map<String, Path> unpack(Host host, String source, String checksum)
             throws IOException, CommandFailed {
         Path archive = host.work().resolve("etcd.tar.gz");
+        host.say("fetching " + source);
         download(host, source, archive);
         String actual = host.programs().require("sha256sum", archive.toString()).split(" ", 2)[0];
         if (!actual.equals(checksum)) {

@@ -1,8 +1,8 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.Programs;
-import io.etcdaws.node.StoredOptions;
 import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.Layout;
@@ -10,79 +10,114 @@ import io.etcdaws.rules.setup.Restart;
 import io.etcdaws.rules.setup.Rollback;
 import io.etcdaws.rules.setup.Rollback.Verdict;
 import io.etcdaws.rules.setup.SetupOptions;
+import io.etcdaws.rules.setup.Tls;
 import io.etcdaws.rules.setup.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
-/** Restarts etcd for a new version or new settings, and puts the old ones back if that fails. */
-record EtcdUpgrade(Host host, SetupOptions options, Restart restart) {
-    /** The files that a rollback restores. The old etcd is copied from the running process. */
-    private static final Map<String, Access> REPLACEABLE = Map.of(
-            StoredOptions.FILE,
-            Access.PRIVATE,
-            Layout.ETCD_SETTINGS,
-            Access.PUBLIC,
-            Layout.BINARIES + "/etcdctl",
-            Access.PROGRAM,
-            Layout.BINARIES + "/etcdutl",
-            Access.PROGRAM);
+/** Restarts etcd for a new version or new settings, and tells the way back when etcd has used them. */
+final class EtcdUpgrade {
+    private final Host host;
+    private final SetupOptions options;
+    private final Restart restart;
+    private final Tls tls;
+    private Optional<String> oldProgram = Optional.empty();
 
-    /** Runs before those files are changed. */
-    void keepOld() throws IOException {
-        if (!restart.endsEtcd()) {
-            return;
-        }
-        Files.copy(RunningEtcd.on(host).program(), kept(Layout.ETCD));
-        for (String file : REPLACEABLE.keySet()) {
-            if (Files.exists(host.path(file))) {
-                Files.copy(host.path(file), kept(file), StandardCopyOption.COPY_ATTRIBUTES);
-            }
+    EtcdUpgrade(Host host, SetupOptions options, Restart restart, Tls tls) {
+        this.host = host;
+        this.options = options;
+        this.restart = restart;
+        this.tls = tls;
+    }
+
+    /** Runs before any change. systemd may start etcd at any time. */
+    void begin(WayBack back) throws IOException {
+        RunningEtcd old = RunningEtcd.on(host);
+        oldProgram = old.origin();
+        back.unless(() -> Rollback.isPossible(old.process(), look(), false)
+                ? Optional.empty()
+                : Optional.of("etcd has started meanwhile, and may use them. " + WayBack.GO_ON));
+    }
+
+    /** The restart may be left to a later run, which then needs this program to go back. */
+    void keepRunningProgram(Path next, WayBack back) throws IOException {
+        if (oldProgram.isPresent() && Files.mismatch(host.path(oldProgram.get()), next) >= 0) {
+            back.keep(Layout.PREVIOUS_ETCD);
+            host.machine().put(Layout.PREVIOUS_ETCD, host.path(oldProgram.get()), Access.PROGRAM);
         }
     }
 
-    private Path kept(String file) {
-        return host.work().resolve("old" + file.replace('/', '-'));
+    Optional<NodeChange> restarting() {
+        return switch (restart) {
+            case NONE -> Optional.empty();
+            case START -> Optional.of(new NodeChange("start etcd, and wait until it is ready", this::start));
+            case FOR_SETTINGS -> Optional.of(new NodeChange("restart etcd for its new settings", this::restart));
+            case FOR_VERSION ->
+                Optional.of(new NodeChange("save a snapshot, and restart etcd for its new version", this::restart));
+        };
     }
 
-    void run() throws IOException, CommandFailed {
-        String limit = options.restartLimit().orElse("");
-        if (restart == Restart.START && !host.programs().succeeds("timeout", limit, "systemctl", "start", Units.ETCD)) {
+    private void start(WayBack back) throws IOException, CommandFailed {
+        back.giveUp();
+        String limit = options.restartLimit().orElseThrow();
+        if (!host.programs().succeeds("timeout", limit, "systemctl", "start", Units.ETCD)) {
             throw Host.failure("etcd is not ready after " + limit + ": see journalctl -u etcd");
         }
-        if (!restart.endsEtcd()) {
+    }
+
+    private void restart(WayBack back) throws IOException, CommandFailed {
+        OwnCommands commands = new OwnCommands(host, options);
+        long old = host.systemd().etcdProcess();
+        Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, "etcdserver");
+        if (restart == Restart.FOR_VERSION) {
+            Programs.Result saved = commands.saveSnapshot();
+            if (!saved.succeeded()) {
+                throw notUpgraded(OwnCommands.lastLine(saved));
+            }
+            back.cannotUndo("the new snapshot");
+        }
+        back.unless(() -> Rollback.isPossible(old, look(), true) ? Optional.empty() : Optional.of(advice(oldVersion)));
+        Programs.Result result = commands.run(
+                List.of("restart-etcd", "--timeout", options.restartLimit().orElseThrow()));
+        Verdict verdict = watch(result.succeeded(), old);
+        if (verdict == Verdict.SUCCEEDED) {
+            Files.deleteIfExists(host.path(Layout.PREVIOUS_ETCD));
             return;
         }
-        long old = host.systemd().etcdProcess();
-        OwnCommands commands = new OwnCommands(host, options);
-        Programs.Result saved =
-                restart == Restart.FOR_VERSION ? commands.saveSnapshot() : new Programs.Result(0, "", "");
-        Programs.Result result = saved.succeeded() ? commands.run(List.of("restart-etcd", "--timeout", limit)) : saved;
-        Verdict verdict = watch(result.succeeded(), old);
         if (verdict == Verdict.KEEP_NEW) {
-            throw Host.failure(
-                    "the new etcd runs, but the cluster may not be healthy. Do not upgrade another node until etcd-aws doctor"
-                            + " reports no problems. To go back, install the old version in the same way:"
-                            + " etcd-aws setup --again --etcd OLD --restart-etcd " + limit);
+            throw Host.failure("the new etcd runs, but the cluster may not be healthy");
         }
-        if (verdict != Verdict.SUCCEEDED) {
-            goBack(verdict == Verdict.PUT_FILES_BACK_AND_RESTART);
-            String reason = result.succeeded() ? "the new etcd did not keep running" : OwnCommands.lastLine(result);
-            throw Host.failure("nothing was upgraded: " + reason
-                    + ". See journalctl -u etcd, and fix it before you upgrade another node");
+        if (verdict == Verdict.PUT_FILES_BACK_AND_RESTART) {
+            back.unless(Optional::empty);
+            back.afterwards(() -> startOld(oldVersion, back));
         }
+        throw notUpgraded(result.succeeded() ? "the new etcd did not keep running" : OwnCommands.lastLine(result));
+    }
+
+    private CommandFailed notUpgraded(String reason) {
+        host.say("putting the old version and settings of etcd back");
+        return Host.failure("nothing was upgraded: " + reason
+                + ". See journalctl -u etcd, and fix it before you upgrade another node");
+    }
+
+    private String advice(Optional<EtcdVersion> oldVersion) {
+        return "Do not upgrade another node until etcd-aws doctor reports no problems. "
+                + Rollback.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster"));
+    }
+
+    private Rollback.Look look() throws IOException {
+        return new Rollback.Look(host.systemd().etcdProcess(), host.systemd().isEtcdActive());
     }
 
     private Verdict watch(boolean healthy, long old) throws IOException {
         List<Rollback.Look> looks = new ArrayList<>();
         while (true) {
-            looks.add(new Rollback.Look(
-                    host.systemd().etcdProcess(), host.systemd().isEtcdActive()));
+            looks.add(look());
             Verdict verdict = Rollback.after(healthy, old, looks);
             if (verdict != Verdict.LOOK_AGAIN) {
                 return verdict;
@@ -94,21 +129,22 @@ record EtcdUpgrade(Host host, SetupOptions options, Restart restart) {
         }
     }
 
-    private void goBack(boolean restartsEtcd) throws IOException {
-        host.say("putting the old version and settings of etcd back");
-        host.machine().put(RunningEtcd.installedPath(host), kept(Layout.ETCD), Access.PROGRAM);
-        for (Map.Entry<String, Access> file : REPLACEABLE.entrySet()) {
-            Path old = kept(file.getKey());
-            if (Files.exists(old)) {
-                host.machine().put(file.getKey(), old, file.getValue());
-                // The time of the settings tells the next run whether etcd has them.
-                Files.setLastModifiedTime(host.path(file.getKey()), Files.getLastModifiedTime(old));
-            }
+    /** The files of this run are back already. */
+    private void startOld(Optional<EtcdVersion> oldVersion, WayBack back) throws IOException {
+        if (oldProgram.equals(Optional.of(Layout.PREVIOUS_ETCD))) {
+            String installed = RunningEtcd.installedPath(host);
+            Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM));
+            host.machine().put(installed, host.path(Layout.PREVIOUS_ETCD), Access.PROGRAM);
+            back.cannotUndo(installed + ", which is again the version that ran");
         }
-        // Otherwise the next run could assume that the new version is installed.
-        Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM));
-        if (restartsEtcd && !host.programs().succeeds("timeout", "300", "systemctl", "restart", Units.ETCD)) {
-            host.say("the old etcd is not ready either");
+        host.say("starting etcd, which may take 5 minutes");
+        boolean ready = host.programs().succeeds("timeout", "300", "systemctl", "restart", Units.ETCD);
+        if (oldProgram.isEmpty() && restart == Restart.FOR_VERSION) {
+            throw new IOException("root has no copy of the etcd that ran. " + advice(oldVersion));
+        }
+        if (!ready) {
+            throw new IOException(
+                    "the old etcd is not ready either. If all other members run a newer minor version, install that one");
         }
     }
 }

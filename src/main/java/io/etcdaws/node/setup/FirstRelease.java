@@ -27,13 +27,15 @@ record FirstRelease(Host host) {
             "etcd-gateway-restart.path",
             "etcd-gateway-restart.service");
 
-    /** Whether it ran after {@code setup}. */
-    static boolean hasLastOptions(Machine machine) throws IOException {
+    /** The file with the options of the last run, which may be its own. */
+    static String lastOptions(Machine machine) throws IOException {
         Path old = machine.path(OPTIONS);
         Path stored = machine.path(StoredOptions.FILE);
         return Files.exists(old)
-                && (!Files.exists(stored)
-                        || Files.getLastModifiedTime(old).compareTo(Files.getLastModifiedTime(stored)) > 0);
+                        && (!Files.exists(stored)
+                                || Files.getLastModifiedTime(old).compareTo(Files.getLastModifiedTime(stored)) > 0)
+                ? OPTIONS
+                : StoredOptions.FILE;
     }
 
     /** Its options, and then its units. */
@@ -50,27 +52,35 @@ record FirstRelease(Host host) {
     }
 
     /** Runs after etcd's units are replaced: the old ones do not let etcd-place start Java. */
-    void upgrade(List<String> files) throws IOException {
+    void upgrade(List<String> files, WayBack back) throws IOException {
         if (!files.isEmpty()) {
             host.say("upgrading a node that scripts/install has set up; its options and units are kept in " + REPLACED);
+            back.keep(REPLACED);
             host.machine().createDirectories(host.path(REPLACED));
         }
         for (String file : files) {
             String name = file.substring(file.lastIndexOf('/') + 1);
             Path kept = host.path(REPLACED).resolve(name);
+            back.keep(kept);
             if (file.equals(OPTIONS)) {
-                // It stays until the end, so that another run continues after a failure.
+                // It stays until the end, so that another run continues after a crash.
                 Files.copy(
                         host.path(file), kept, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
             } else {
-                host.systemd().require("-q", "disable", name);
+                host.systemd().disable(name, back);
+                back.keep(file);
                 Files.move(host.path(file), kept, StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        host.machine().link(OPTIONS, "setup.options");
-        host.machine().link(Layout.PROGRAM + "/etcd-place", "compatibility/etcd-place");
+        link(OPTIONS, "setup.options", back);
+        link(Layout.PROGRAM + "/etcd-place", "compatibility/etcd-place", back);
         if (!Files.exists(host.path(Layout.BINARIES + "/etcd-aws"))) {
-            host.machine().link(Layout.BINARIES + "/etcd-aws", Layout.LAUNCHER);
+            link(Layout.BINARIES + "/etcd-aws", Layout.LAUNCHER, back);
         }
+    }
+
+    private void link(String file, String target, WayBack back) throws IOException {
+        back.keep(file);
+        host.machine().link(file, target);
     }
 }

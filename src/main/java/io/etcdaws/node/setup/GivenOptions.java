@@ -2,7 +2,6 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.cli.Misuse;
 import io.etcdaws.node.Machine;
-import io.etcdaws.node.StoredOptions;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.SetupOptions;
 import java.io.IOException;
@@ -36,7 +35,8 @@ final class GivenOptions {
 
     private static List<String> ofLastRun(Machine machine, PrintStream errors)
             throws IOException, CommandFailed, Misuse {
-        String file = FirstRelease.hasLastOptions(machine) ? FirstRelease.OPTIONS : StoredOptions.FILE;
+        String file = FirstRelease.lastOptions(machine);
+        EtcdUser.of(machine).requireNoAccess(file);
         List<String> words = new ArrayList<>();
         try {
             machine.read(file)

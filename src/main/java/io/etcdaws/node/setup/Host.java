@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.cli.Session;
+import io.etcdaws.model.Passwords;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.Programs;
 import io.etcdaws.reconcile.CommandFailed;
@@ -60,6 +61,12 @@ public record Host(
         return new CommandFailed(ExitCode.FAILED, why);
     }
 
+    static void refuse(Optional<String> why) throws CommandFailed {
+        if (why.isPresent()) {
+            throw failure(why.get());
+        }
+    }
+
     Programs programs() {
         return machine.programs();
     }
@@ -73,6 +80,6 @@ public record Host(
     }
 
     void say(String line) {
-        errors.println("etcd-aws setup: " + line);
+        errors.println("etcd-aws setup: " + Passwords.hidden(line));
     }
 }

@@ -1,9 +1,10 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.files.Links;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
-import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.certificates.PkiFile;
 import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.SetupOptions;
 import io.etcdaws.rules.setup.Units;
@@ -14,53 +15,71 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Applies the plan of {@code setup}. */
-public final class Installer {
+/** Turns the plan of {@code setup} into its list of changes. */
+final class Installer {
     private final Host host;
     private final SetupPlan plan;
     private final SetupOptions options;
+    private final EtcdUpgrade upgrade;
     private final List<String> changed = new ArrayList<>();
 
-    public Installer(Host host, SetupPlan plan) {
+    Installer(Host host, SetupPlan plan) {
         this.host = host;
         this.plan = plan;
         this.options = plan.options();
+        this.upgrade = new EtcdUpgrade(host, options, plan.restart(), plan.tls());
     }
 
-    /** Returns the files that it has changed. */
-    public List<String> apply() throws IOException, CommandFailed {
-        if (plan.installsAgent()) {
-            new SessionManagerAgent(host).install();
-        }
-        EtcdUpgrade upgrade = new EtcdUpgrade(host, options, plan.restart());
-        upgrade.keepOld();
-        setClock();
-        prepareData();
-        installEtcd();
-        linkPeersFile();
-        put(plan.stored());
-        if (plan.tls().isOn()) {
-            changed.addAll(host.certificates().renew()); // The timer handles later renewals.
-        }
-        for (File file : plan.files()) {
-            put(file);
-        }
-        enableUnits();
-        if (options.starts()) {
-            startUnits();
-        }
-        upgrade.run();
-        if (!options.starts()) {
-            completeClassArchive();
-        } else if (options.tlsClient().isPresent() && !options.isProxy()) {
-            // Publishes the client certificate as soon as the cluster is up. This may also restart etcd.
-            host.systemd().require("--no-block", "start", "etcd-aws-certificates.service");
-        }
-        host.say(changed.isEmpty() ? "nothing to change" : "changed: " + String.join(" ", changed));
+    /** The files that have changed so far. */
+    List<String> changed() {
         return List.copyOf(changed);
     }
 
-    private boolean put(File file) throws IOException {
+    List<NodeChange> changes() {
+        List<NodeChange> changes = new ArrayList<>();
+        changes.add(new NodeChange(List.of(), upgrade::begin));
+        plan.clock().forEach(clock -> changes.add(new NodeChange(clock.file().lines(), back -> setClock(clock, back))));
+        plan.mount().ifPresent(mount -> changes.add(new DataVolume(host).mounting(mount)));
+        changes.add(new NodeChange(List.of(), this::prepareDirectories));
+        plan.newRelease()
+                .ifPresent(release -> changes.add(
+                        new NodeChange("install etcd from " + release.source(), back -> installEtcd(release, back))));
+        changes.add(writing(plan.stored()));
+        if (plan.tls().isOn()) {
+            changes.add(new NodeChange(
+                    "renew the certificates in " + Layout.PKI + " if they are missing or due", this::renew));
+        }
+        changes.add(new NodeChange(
+                List.of(), back -> back.afterwards(() -> host.systemd().require("daemon-reload"))));
+        plan.files().forEach(file -> changes.add(writing(file)));
+        for (String unit : plan.units().disabled()) {
+            changes.add(new NodeChange(
+                    "disable and stop " + unit, back -> host.systemd().disableAndStop(unit, back)));
+        }
+        changes.add(new NodeChange(
+                plan.setAside().stream()
+                        .map(file -> "move " + file + " to " + FirstRelease.REPLACED)
+                        .toList(),
+                this::setAside));
+        changes.add(new NodeChange(
+                (options.starts() ? "enable and start " : "enable ")
+                        + String.join(" ", plan.units().enabled()),
+                this::enableUnits));
+        upgrade.restarting().ifPresent(changes::add);
+        changes.add(new NodeChange(List.of(), this::finish));
+        options.signal()
+                .ifPresent(signal -> changes.add(new NodeChange(
+                        "signal " + signal + " when this node is ready",
+                        back -> new StackReport(host, options).succeedWhenReady())));
+        return changes;
+    }
+
+    private NodeChange writing(File file) {
+        return new NodeChange(file.lines(), back -> put(file, back));
+    }
+
+    private boolean put(File file, WayBack back) throws IOException {
+        back.keep(file.path());
         return note(file.path(), host.machine().put(file.path(), file.content(), file.access()));
     }
 
@@ -71,64 +90,91 @@ public final class Installer {
         return hasChanged;
     }
 
-    private void setClock() throws IOException {
-        for (ClockFile clock : plan.clock()) {
-            if (put(clock.file())) {
-                host.programs().run("systemctl", "try-restart", clock.service()); // The image may not have it.
-            }
+    private void setClock(ClockFile clock, WayBack back) throws IOException {
+        if (put(clock.file(), back)) {
+            // The image may not have it.
+            WayBack.Reversal restart = () -> host.programs().run("systemctl", "try-restart", clock.service());
+            back.afterwards(restart);
+            restart.run();
         }
     }
 
-    private void prepareData() throws IOException, CommandFailed {
-        if (options.isProxy()) {
-            return;
+    /**
+     * The link lets etcd's user replace the peers file. Root never writes into that user's directory, where it could follow a link. So a
+     * previous file is not moved there: the next start of etcd writes a new one.
+     */
+    private void prepareDirectories(WayBack back) throws IOException {
+        if (!options.isProxy()) {
+            giveToEtcd(Layout.DATA, "rwx------", back);
         }
-        host.machine().createDirectories(host.path(Layout.DATA));
-        if (plan.mount().isPresent()) {
-            new DataVolume(host).mount(plan.mount().get());
-        }
-        host.machine().grant(host.path(Layout.DATA), new Access("etcd:etcd", "rwx------"));
+        giveToEtcd(Layout.STATE, "rwxr-xr-x", back);
+        back.keep(Layout.PEERS_FILE);
+        host.machine().link(Layout.PEERS_FILE, Layout.STATE + "/etcd-peers");
     }
 
-    private void installEtcd() throws IOException {
-        if (plan.etcd().flatMap(EtcdRelease::newEtcd).isEmpty()) {
-            return;
-        }
-        EtcdRelease release = plan.etcd().orElseThrow();
+    private void giveToEtcd(String name, String mode, WayBack back) throws IOException {
+        Path directory = host.path(name);
+        back.keep(Links.resolve(directory));
+        host.machine().createDirectories(directory);
+        host.machine().grant(directory, new Access("etcd:etcd", mode));
+    }
+
+    private void installEtcd(EtcdRelease release, WayBack back) throws IOException {
+        upgrade.keepRunningProgram(release.newEtcd().orElseThrow(), back);
+        back.keep(Layout.ETCD_CHECKSUM);
+        Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM)); // After a crash, neither version counts as installed.
         for (Map.Entry<String, Path> program : release.programs().entrySet()) {
+            back.keep(program.getKey());
             note(program.getKey(), host.machine().put(program.getKey(), program.getValue(), Access.PROGRAM));
         }
         note(Layout.ETCD_CHECKSUM, host.machine().put(Layout.ETCD_CHECKSUM, release.checksum() + "\n", Access.PUBLIC));
     }
 
-    /**
-     * The link lets etcd's user replace the file. Root never writes into that user's directory, where it could follow a link. So a
-     * previous file is not moved there: the next start of etcd writes a new one.
-     */
-    private void linkPeersFile() throws IOException {
-        host.machine().createDirectories(host.path(Layout.STATE));
-        host.machine().grant(host.path(Layout.STATE), new Access("etcd:etcd", "rwxr-xr-x"));
-        host.machine().link(Layout.PEERS_FILE, Layout.STATE + "/etcd-peers");
+    /** The timer handles later renewals. */
+    private void renew(WayBack back) throws IOException {
+        back.keep(Layout.PKI);
+        back.keep(Layout.PKI + "/.lock");
+        for (PkiFile file : PkiFile.values()) {
+            back.keep(file.path());
+        }
+        changed.addAll(host.certificates().renew());
     }
 
-    private void enableUnits() throws IOException {
-        for (String unit : plan.units().disabled()) {
-            host.systemd().require("-q", "disable", "--now", unit);
-        }
-        new FirstRelease(host).upgrade(plan.setAside());
+    private void setAside(WayBack back) throws IOException {
+        new FirstRelease(host).upgrade(plan.setAside(), back);
         changed.addAll(plan.setAside());
-        host.systemd().require("daemon-reload");
-        host.systemd().require(List.of("-q", "enable"), plan.units().enabled());
     }
 
-    private void startUnits() throws IOException {
+    private void enableUnits(WayBack back) throws IOException {
+        Systemd systemd = host.systemd();
+        systemd.require("daemon-reload");
+        systemd.enable(plan.units().enabled(), back);
+        if (!options.starts()) {
+            return;
+        }
+        if (!options.isProxy() && systemd.etcdProcess() == 0) {
+            back.giveUp(); // This node may now join the cluster, whose quorum then counts on it.
+        }
         if (plan.units().restartsPeriodicMode(changed)) {
-            host.systemd().require("--no-block", "restart", Units.PERIODIC);
+            systemd.restart(Units.PERIODIC, back);
         }
-        host.systemd().require(List.of("--no-block", "start"), plan.units().enabled());
-        if (!options.isProxy() && !plan.restart().endsEtcd() && host.systemd().isEtcdActive()) {
-            Units.adviceAfter(changed, plan.tls()).ifPresent(host::say);
+        systemd.start(plan.units().enabled(), back);
+    }
+
+    private void finish(WayBack back) throws IOException {
+        back.giveUp();
+        if (!options.starts()) {
+            completeClassArchive();
+        } else if (!options.isProxy()) {
+            if (!plan.restart().endsEtcd() && host.systemd().isEtcdActive()) {
+                Units.adviceAfter(changed, plan.tls()).ifPresent(host::say);
+            }
+            if (options.tlsClient().isPresent()) {
+                // Publishes the client certificate as soon as the cluster is up. This may also restart etcd.
+                host.systemd().require("--no-block", "start", "etcd-aws-certificates.service");
+            }
         }
+        host.say(changed.isEmpty() ? "nothing to change" : "changed: " + String.join(" ", changed));
     }
 
     /** The package creates the archive in the background at low priority. For an image, it must be complete when setup ends. */
@@ -136,6 +182,7 @@ public final class Installer {
         if (Files.exists(host.path("/var/cache/etcd-aws/classes.jsa"))) {
             return;
         }
+        host.say("creating the class archive");
         host.systemd().require("stop", "etcd-aws-archive.service");
         if (!new OwnCommands(host, options).run(List.of("--launcher-archive")).succeeded()) {
             host.say("cannot create the class archive; etcd-aws starts more slowly without it");

@@ -22,7 +22,7 @@ record OwnCommands(Host host, SetupOptions options) {
     Result run(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(Layout.LAUNCHER));
         command.addAll(arguments);
-        return host.programs().show(command, host.errors()::println);
+        return host.programs().show(command, line -> host.errors().println(SetupRun.aboutOneStep(line)));
     }
 
     static String lastLine(Result result) {

@@ -8,9 +8,11 @@ import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.Restart;
 import io.etcdaws.rules.setup.Tls;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -27,9 +29,33 @@ record RunningEtcd(Host host, long process) {
         return new RunningEtcd(host, host.systemd().etcdProcess());
     }
 
-    /** Also readable after its file was replaced. */
-    Path program() {
-        return host.path("/proc/" + process + "/exe");
+    /** etcd's user chooses what the process runs, so that is only compared, and never copied or run. */
+    private boolean runs(Path program) throws IOException {
+        try {
+            return Files.mismatch(host.path("/proc/" + process + "/exe"), program) < 0;
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return false;
+        }
+    }
+
+    /** Where root has installed the program that runs. */
+    Optional<String> origin() throws IOException {
+        for (String file : List.of(installedPath(host), Layout.PREVIOUS_ETCD)) {
+            if (runs(host.path(file))
+                    && EtcdUser.of(host.machine()).accessTo(file).isEmpty()) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The field is etcdserver or etcdcluster. Empty if etcd does not tell. */
+    static Optional<EtcdVersion> version(Host host, Tls tls, String field) {
+        try {
+            return versionIn(host.cloud().etcdVersions(tls), "\"" + field + "\": ?\"");
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** With another data directory, etcd would start empty. */
@@ -87,9 +113,12 @@ record RunningEtcd(Host host, long process) {
                 ? Optional.empty()
                 : Optional.of(Files.getLastModifiedTime(host.path(Layout.ETCD_SETTINGS))
                         .toInstant());
-        Restart restart = Restart.of(Optional.of(new Restart.Running(
-                Files.mismatch(program(), next) < 0, host.systemd().etcdStarted(), written)));
+        Restart restart = Restart.of(
+                Optional.of(new Restart.Running(runs(next), host.systemd().etcdStarted(), written)));
         if (restart == Restart.FOR_VERSION) {
+            if (newEtcd.isEmpty()) {
+                EtcdUser.of(host.machine()).requireNoAccess(installedPath(host));
+            }
             requireNotTooOld(next, tls);
         }
         return restart;
@@ -101,12 +130,9 @@ record RunningEtcd(Host host, long process) {
         String printed = host.programs()
                 .run(List.of(next.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"))
                 .output();
-        Optional<EtcdVersion> cluster = versionIn(host.cloud().etcdVersions(tls), "\"etcdcluster\": ?\"");
-        Optional<String> problem = versionIn(printed, "etcd Version: ")
-                .flatMap(version -> cluster.flatMap(it -> Restart.whyTooOld(version, it)));
-        if (problem.isPresent()) {
-            throw Host.failure(problem.get());
-        }
+        Optional<EtcdVersion> cluster = version(host, tls, "etcdcluster");
+        Host.refuse(versionIn(printed, "etcd Version: ")
+                .flatMap(version -> cluster.flatMap(it -> Restart.whyTooOld(version, it))));
     }
 
     private static Optional<EtcdVersion> versionIn(String text, String before) {

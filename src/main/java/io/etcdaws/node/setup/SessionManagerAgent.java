@@ -1,17 +1,20 @@
 package io.etcdaws.node.setup;
 
 import io.etcdaws.aws.AwsFailure;
+import io.etcdaws.rules.setup.SetupOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Installs the agent of Session Manager on an image of Debian. Amazon Linux has it. */
 record SessionManagerAgent(Host host) {
-    boolean isInstalled() throws IOException {
-        return host.programs().succeeds("systemctl", "cat", "amazon-ssm-agent.service");
+    boolean isDue(SetupOptions options) throws IOException {
+        return options.wantsSessionManager()
+                && !host.programs().succeeds("systemctl", "cat", "amazon-ssm-agent.service");
     }
 
-    /** Is the first change, so that operators can connect if a later one fails. The node also works without the agent. */
-    void install() {
+    /** The node also works without the agent. The list gets what stays. */
+    void install(List<String> lasting) {
         host.say("installing the Session Manager agent");
         try {
             String region = host.cloud().region();
@@ -21,6 +24,7 @@ record SessionManagerAgent(Host host) {
             String directory =
                     "https://s3." + region + "." + domain + "/amazon-ssm-" + region + "/latest/debian_" + processor;
             host.cloud().fetch(directory + "/amazon-ssm-agent.deb", file);
+            lasting.add("the Session Manager agent");
             // At its first boot a system updates itself, and holds the lock.
             host.programs()
                     .require("apt-get", "-qq", "-y", "-o", "DPkg::Lock::Timeout=300", "install", file.toString());

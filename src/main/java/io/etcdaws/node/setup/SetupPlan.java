@@ -2,7 +2,6 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.cli.Report;
 import io.etcdaws.node.Machine.Access;
-import io.etcdaws.rules.setup.Layout;
 import io.etcdaws.rules.setup.Restart;
 import io.etcdaws.rules.setup.SetupOptions;
 import io.etcdaws.rules.setup.Tls;
@@ -33,8 +32,15 @@ public record SetupPlan(
         Units units,
         List<String> setAside,
         Restart restart) {
-    /** A file as it should be, and whether it is different now. */
-    record File(String path, String content, Access access, boolean differs) {}
+    /** A file as it should be, whether it is different now, and in which settings. */
+    record File(String path, String content, Access access, boolean differs, List<String> settings) {
+        List<String> lines() {
+            return differs
+                    ? Stream.concat(Stream.of("write " + path), settings.stream())
+                            .toList()
+                    : List.of();
+        }
+    }
 
     record ClockFile(File file, String service) {}
 
@@ -45,6 +51,7 @@ public record SetupPlan(
             @Nullable String installEtcd,
             Tls tls,
             List<String> write,
+            List<String> settings,
             List<String> setAside,
             List<String> enable,
             List<String> disable,
@@ -52,42 +59,33 @@ public record SetupPlan(
             Restart restartEtcd,
             @Nullable String signal) {}
 
-    public Report describe() {
-        List<String> written = Stream.of(clock.stream().map(ClockFile::file), Stream.of(stored), files.stream())
-                .flatMap(part -> part.filter(File::differs).map(File::path))
+    Optional<EtcdRelease> newRelease() {
+        return etcd.filter(it -> it.newEtcd().isPresent());
+    }
+
+    public Report describe(Host host) {
+        List<File> written = Stream.of(clock.stream().map(ClockFile::file), Stream.of(stored), files.stream())
+                .flatMap(part -> part.filter(File::differs))
                 .toList();
-        Optional<String> release = etcd.filter(it -> it.newEtcd().isPresent()).map(EtcdRelease::source);
         List<String> steps = new ArrayList<>();
         if (installsAgent) {
             steps.add("install the Session Manager agent");
         }
-        mount.ifPresent(disk ->
-                steps.add((disk.format() ? "format " + disk.device() + " and mount it" : "mount " + disk.device())
-                        + " at " + Layout.DATA));
-        release.ifPresent(source -> steps.add("install etcd from " + source));
-        if (tls.isOn()) {
-            steps.add("renew the certificates in " + Layout.PKI + " if they are missing or due");
+        new Installer(host, this).changes().forEach(change -> steps.addAll(change.lines()));
+        if (restart == Restart.NONE) {
+            steps.add("not restart etcd");
         }
-        written.forEach(file -> steps.add("write " + file));
-        setAside.forEach(file -> steps.add("move " + file + " to " + FirstRelease.REPLACED));
-        units.disabled().forEach(unit -> steps.add("disable and stop " + unit));
-        steps.add((options.starts() ? "enable and start " : "enable ") + String.join(" ", units.enabled()));
-        steps.add(
-                switch (restart) {
-                    case NONE -> "not restart etcd";
-                    case START -> "start etcd, and wait until it is ready";
-                    case FOR_SETTINGS -> "restart etcd for its new settings";
-                    case FOR_VERSION -> "save a snapshot, and restart etcd for its new version";
-                });
-        options.signal().ifPresent(signal -> steps.add("signal " + signal + " when this node is ready"));
         return Report.of(
                 steps.stream().map(step -> "would " + step).toList(),
                 new Shown(
                         installsAgent,
                         mount.orElse(null),
-                        release.orElse(null),
+                        newRelease().map(EtcdRelease::source).orElse(null),
                         tls,
-                        written,
+                        written.stream().map(File::path).toList(),
+                        written.stream()
+                                .flatMap(file -> file.settings().stream())
+                                .toList(),
                         setAside,
                         units.enabled(),
                         units.disabled(),

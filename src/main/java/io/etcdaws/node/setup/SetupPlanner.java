@@ -26,12 +26,20 @@ public record SetupPlanner(Host host, SetupOptions options) {
     private static final String PACKAGED_UNITS = Layout.PROGRAM + "/systemd";
     private static final String EC2_TIME = "169.254.169.123";
 
-    /** The checks that need no package. */
-    public Tls check() throws IOException, CommandFailed, Misuse {
+    /** What root runs, and the directories that get other files than settings and units. */
+    private static final List<String> USED =
+            List.of(Layout.LAUNCHER, Layout.BINARIES, Layout.PKI, FirstRelease.REPLACED, "/etc/sysconfig");
+
+    void checkUsage() throws IOException, CommandFailed, Misuse {
         refuse(Mistakes.first(options));
         if (!host.programs().require("id", "-u").equals("0")) {
             throw Host.failure("run this as root");
         }
+    }
+
+    /** The checks that need no package. */
+    public Tls check() throws IOException, CommandFailed, Misuse {
+        checkUsage();
         if (!options.isProxy()) {
             RunningEtcd.on(host).requireDataHere();
         }
@@ -43,6 +51,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
             tls = Tls.CLIENT;
         }
         refuse(Mistakes.with(tls, options));
+        new PresentSettings(host).requireSurvivable(SettingsFiles.of(options, tls));
         return tls;
     }
 
@@ -64,6 +73,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
                 etcd.isPresent() || Files.isExecutable(host.path(Layout.ETCD)),
                 host.systemd().isEnabled(Units.ONCE));
         List<File> files = files(tls, units);
+        requireOnlyRootWrites(files, units);
         Restart restart = Restart.NONE;
         if (options.restartLimit().isPresent() && !options.isProxy()) {
             boolean settingsChange =
@@ -77,7 +87,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
         return new SetupPlan(
                 options,
                 tls,
-                options.wantsSessionManager() && !new SessionManagerAgent(host).isInstalled(),
+                new SessionManagerAgent(host).isDue(options),
                 options.wantsEc2Clock() ? clock() : List.of(),
                 mount,
                 etcd,
@@ -86,6 +96,16 @@ public record SetupPlanner(Host host, SetupOptions options) {
                 units,
                 new FirstRelease(host).filesToSetAside(),
                 restart);
+    }
+
+    private void requireOnlyRootWrites(List<File> files, Units units) throws IOException, CommandFailed {
+        List<String> paths = new ArrayList<>(USED);
+        files.forEach(file -> paths.add(file.path().substring(0, file.path().lastIndexOf('/'))));
+        units.copied().forEach(unit -> paths.add(PACKAGED_UNITS + "/" + unit));
+        EtcdUser user = EtcdUser.of(host.machine());
+        for (String path : paths) {
+            user.requireNoAccess(path);
+        }
     }
 
     private List<File> files(Tls tls, Units units) throws IOException {
@@ -122,6 +142,11 @@ public record SetupPlanner(Host host, SetupOptions options) {
     }
 
     private File file(String path, String content, Access access) throws IOException {
-        return new File(path, content, access, !host.machine().read(path).equals(Optional.of(content)));
+        return new File(
+                path,
+                content,
+                access,
+                !host.machine().read(path).equals(Optional.of(content)),
+                new PresentSettings(host).changesIn(path, content));
     }
 }

@@ -5,6 +5,9 @@ import io.etcdaws.cli.Misuse;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Session;
 import io.etcdaws.files.FileErrors;
+import io.etcdaws.model.Passwords;
+import io.etcdaws.os.ExitDelay;
+import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.setup.SetupOptions;
 import java.io.IOException;
@@ -12,13 +15,18 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
 
 /**
  * One run of {@code setup}. Each failure goes to the stack that waits for it.
  *
  * @param reports is false for a dry run
+ * @param lasting what it has done that a failure does not undo
  */
-public record SetupRun(Host host, SetupOptions options, boolean reports) {
+public record SetupRun(Host host, SetupOptions options, boolean reports, List<String> lasting) {
+    private static final String UNCHANGED = "([Nn]othing) was changed";
+
     /** A part of the run. */
     public interface Step<T> {
         T take() throws IOException, CommandFailed, Misuse;
@@ -30,12 +38,14 @@ public record SetupRun(Host host, SetupOptions options, boolean reports) {
         boolean reports = !session.invocation().has(Options.DRY_RUN);
         SetupOptions typed =
                 GivenOptions.of(given.stream().flatMap(List::stream).toList());
-        SetupRun first = new SetupRun(opener.open(session, typed), typed, reports);
+        List<String> lasting = new ArrayList<>();
+        Optional.ofNullable(session.environment().get("INSTALLED_FOR_SETUP")).ifPresent(lasting::add); // by its scripts
+        SetupRun first = new SetupRun(opener.open(session, typed), typed, reports, lasting);
         if (!given.contains(List.of(GivenOptions.AGAIN))) {
             return first;
         }
         SetupOptions all = first.attempt(() -> GivenOptions.read(given, first.host.machine(), first.host.errors()));
-        return new SetupRun(opener.open(session, all), all, reports);
+        return new SetupRun(opener.open(session, all), all, reports, lasting);
     }
 
     /** Reports a command line that cannot be parsed, if it names a stack. */
@@ -49,27 +59,82 @@ public record SetupRun(Host host, SetupOptions options, boolean reports) {
         }
     }
 
+    /** Comes before the plan, whose downloads and checks may fail, so that an operator can connect and look. */
+    public void installAgent() throws CommandFailed, Misuse {
+        attempt(() -> {
+            SessionManagerAgent agent = new SessionManagerAgent(host);
+            if (agent.isDue(options)) {
+                new SetupPlanner(host, options).checkUsage();
+                agent.install(lasting);
+            }
+            return agent;
+        });
+    }
+
+    /** Makes the changes in turn, and goes back if one fails or is interrupted. Returns the changed files. */
+    public List<String> apply(SetupPlan plan) throws IOException, CommandFailed {
+        Installer installer = new Installer(host, plan);
+        try (ExitDelay delay = ExitDelay.open();
+                WayBack back = new WayBack(host, lasting)) {
+            try {
+                for (NodeChange change : installer.changes()) {
+                    if (Threads.isCancelled()) {
+                        throw Threads.cancelled();
+                    }
+                    change.lines().forEach(host::say);
+                    change.work().apply(back);
+                }
+                return installer.changed();
+            } catch (IOException | CommandFailed | RuntimeException e) {
+                boolean interrupted = delay.stopInterrupts();
+                String outcome =
+                        (interrupted ? "interrupted" : aboutOneStep(reason(e))) + ". " + back.take(installer.changed());
+                if (delay.isSignalled()) {
+                    host.say(outcome); // This process may end before a failure is printed.
+                    throw Host.failure("interrupted");
+                }
+                if (!interrupted && e instanceof RuntimeException && !(e instanceof AwsFailure)) {
+                    host.say(outcome);
+                    throw e;
+                }
+                throw Host.failure(outcome);
+            }
+        }
+    }
+
+    /** A step knows nothing of those before it. */
+    static String aboutOneStep(String message) {
+        return message.replaceAll(UNCHANGED, "$1 more was done");
+    }
+
     public <T> T attempt(Step<T> step) throws CommandFailed, Misuse {
         try {
             return step.take();
-        } catch (FileSystemException e) {
-            throw reported(Host.failure("cannot use " + e.getFile() + ": " + FileErrors.reason(e)));
-        } catch (IOException | AwsFailure e) {
-            throw reported(Host.failure(String.valueOf(e.getMessage())));
-        } catch (CommandFailed | Misuse | RuntimeException e) {
-            report(e);
-            throw e;
+        } catch (IOException | AwsFailure | CommandFailed e) {
+            throw reported(Host.failure(told(e)));
+        } catch (Misuse e) {
+            throw reported(new Misuse(told(e)));
+        } catch (RuntimeException e) {
+            throw reported(e);
         }
     }
 
-    private CommandFailed reported(CommandFailed failure) {
-        report(failure);
-        return failure;
+    private String told(Exception failure) {
+        String except = lasting.isEmpty() ? "" : " but " + String.join(" and ", lasting);
+        return Passwords.hidden(reason(failure))
+                .replaceAll(UNCHANGED, "$1" + Matcher.quoteReplacement(except) + " was changed");
     }
 
-    private void report(Exception failure) {
+    private static String reason(Exception failure) {
+        return failure instanceof FileSystemException e
+                ? "cannot use " + e.getFile() + ": " + FileErrors.reason(e)
+                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    private <E extends Exception> E reported(E failure) {
         if (reports) {
-            new StackReport(host, options).fail(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+            new StackReport(host, options).fail(reason(failure));
         }
+        return failure;
     }
 }

@@ -2,6 +2,8 @@ package io.etcdaws.node.setup;
 
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.files.SharedFile;
+import io.etcdaws.model.Passwords;
 import io.etcdaws.node.Programs;
 import io.etcdaws.os.Retry;
 import io.etcdaws.reconcile.CommandFailed;
@@ -15,18 +17,15 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 
-/** Tells CloudFormation how {@code setup} has ended. Does nothing without {@code --signal}. */
-public record StackReport(Host host, SetupOptions options) {
+/** Tells CloudFormation how {@code setup} has ended, if {@code --signal} asks for that. */
+record StackReport(Host host, SetupOptions options) {
     private static final Duration UNTIL_READY = Duration.ofMinutes(15);
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final int ATTEMPTS_TO_SIGNAL = 4;
     private static final int LONGEST_QUOTE = 350;
     private static final int LONGEST_REASON = 2_000;
 
-    public void succeedWhenReady() throws IOException, CommandFailed {
-        if (options.signal().isEmpty()) {
-            return;
-        }
+    void succeedWhenReady() throws IOException, CommandFailed {
         Retry retry = Retry.within(UNTIL_READY, PAUSE);
         while (!isReady()) {
             if (!retry.pause()) {
@@ -62,7 +61,11 @@ public record StackReport(Host host, SetupOptions options) {
                                 "5",
                                 "http://127.0.0.1:2378/health/ready");
             case ONCE -> host.systemd().isEtcdActive();
-            case PROXY -> host.path(Layout.STATE + "/endpoints").toFile().length() > 0;
+            case PROXY ->
+                !new SharedFile(host.path(Layout.STATE + "/endpoints"))
+                        .read()
+                        .orElse("")
+                        .isEmpty();
         };
     }
 
@@ -92,13 +95,15 @@ public record StackReport(Host host, SetupOptions options) {
     }
 
     /** The stack terminates an instance that has failed, with all its logs. So the reason is written elsewhere before the signal. */
-    public void fail(String reason) {
+    void fail(String reason) {
         if (options.signal().isEmpty()) {
             return;
         }
         // One line of printable ASCII, as the user data writes it.
         String line = "etcd-aws: setup failed: "
-                + cut(reason, LONGEST_REASON).replaceAll("[^!#-\\[\\]-~]+", " ").strip();
+                + cut(Passwords.hidden(reason), LONGEST_REASON)
+                        .replaceAll("[^!#-\\[\\]-~]+", " ")
+                        .strip();
         try {
             Files.writeString(
                     host.path("/dev/console"),

@@ -13,11 +13,67 @@ record Systemd(Programs programs) {
         require(List.of(arguments), List.of());
     }
 
-    void require(List<String> arguments, List<String> units) throws IOException {
+    private void require(List<String> arguments, List<String> units) throws IOException {
         List<String> command = new ArrayList<>(List.of("systemctl"));
         command.addAll(arguments);
         command.addAll(units);
         programs.require(command.toArray(String[]::new));
+    }
+
+    void enable(List<String> units, WayBack back) throws IOException {
+        for (String unit : units) {
+            keepEnabled(unit, back);
+        }
+        require(List.of("-q", "enable"), units);
+    }
+
+    void disable(String unit, WayBack back) throws IOException {
+        keepEnabled(unit, back);
+        require("-q", "disable", unit);
+    }
+
+    void disableAndStop(String unit, WayBack back) throws IOException {
+        keepEnabled(unit, back);
+        if (runs(unit)) {
+            back.afterwards(() -> require("--no-block", "start", unit));
+        }
+        require("-q", "disable", "--now", unit);
+    }
+
+    void start(List<String> units, WayBack back) throws IOException {
+        for (String unit : units) {
+            keepStopped(unit, back);
+        }
+        require(List.of("--no-block", "start"), units);
+    }
+
+    void restart(String unit, WayBack back) throws IOException {
+        if (!keepStopped(unit, back)) {
+            back.afterwards(() -> require("--no-block", "restart", unit));
+        }
+        require("--no-block", "restart", unit);
+    }
+
+    private void keepEnabled(String unit, WayBack back) throws IOException {
+        boolean was = isEnabled(unit);
+        back.add(() -> {
+            if (isEnabled(unit) != was) {
+                require("-q", was ? "enable" : "disable", unit);
+            }
+        });
+    }
+
+    /** Returns whether the way back stops it. It never stops etcd. */
+    private boolean keepStopped(String unit, WayBack back) throws IOException {
+        boolean stopped = !unit.equals(Units.ETCD) && !runs(unit);
+        if (stopped) {
+            back.add(() -> require("stop", unit));
+        }
+        return stopped;
+    }
+
+    private boolean runs(String unit) throws IOException {
+        return programs.require("systemctl", "show", "-P", "ActiveState", unit).matches("active|activating|reloading");
     }
 
     boolean isEnabled(String unit) throws IOException {

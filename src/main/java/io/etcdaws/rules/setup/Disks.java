@@ -1,6 +1,8 @@
 package io.etcdaws.rules.setup;
 
+import io.etcdaws.rules.membership.InstanceNote;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides which disk may be formatted. A disk is blank if it has no signature (such as a file system or partition table), and reads like a
@@ -59,5 +61,22 @@ public final class Disks {
             previous = digit;
         }
         return mostZeros == 2 * block.length || (hasOnes && mostZeros >= 2 && mostZeros < ZERO_DIGITS_NEVER_RANDOM);
+    }
+
+    /**
+     * Why a disk must not be mounted over the data directory.
+     *
+     * @param entries the names in that directory
+     */
+    public static Optional<String> whyHidesData(String device, boolean blank, List<String> entries, boolean etcdRuns) {
+        if (!etcdRuns && entries.stream().allMatch(name -> name.matches("\\..*|lost\\+found|" + InstanceNote.FILE))) {
+            return Optional.empty();
+        }
+        String steps = blank
+                ? "To move it, on one node at a time: systemctl stop etcd-aws etcd; mv DATA DATA.old; this command with"
+                        + " --no-start --signal '' and without --restart-etcd; cp -a DATA.old/. DATA; etcd-aws setup --again"
+                : "That disk may hold data, too: see \"The data volume\" in docs/install-node.md";
+        return Optional.of("nothing was changed, because " + device + " would hide the data in " + Layout.DATA + ". "
+                + steps.replace("DATA", Layout.DATA));
     }
 }

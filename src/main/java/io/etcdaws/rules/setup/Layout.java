@@ -16,6 +16,9 @@ public final class Layout {
     public static final String BINARIES = "/usr/local/bin";
     public static final String ETCD = BINARIES + "/etcd";
 
+    /** The etcd that was installed before, while it may still run. */
+    public static final String PREVIOUS_ETCD = PROGRAM + "/etcd.previous";
+
     /** The checksum of the archive identifies the installed version. */
     public static final String ETCD_CHECKSUM = PROGRAM + "/etcd.sha256";
 

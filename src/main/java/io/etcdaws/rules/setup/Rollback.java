@@ -1,6 +1,8 @@
 package io.etcdaws.rules.setup;
 
+import io.etcdaws.model.EtcdVersion;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides whether the old etcd is put back after a restart. etcd is watched first, because it may be healthy for a moment, and then exit. */
 public final class Rollback {
@@ -41,5 +43,32 @@ public final class Rollback {
         return looks.size() >= MOST_LOOKS || latest.stream().noneMatch(Look::active)
                 ? Verdict.PUT_FILES_BACK_AND_RESTART
                 : Verdict.LOOK_AGAIN;
+    }
+
+    /**
+     * Whether a run that ends without a verdict may put its files back. Another etcd than that of its start may have used them.
+     *
+     * @param restarting whether the run has asked for a restart, so that a new etcd may be starting
+     */
+    public static boolean isPossible(long oldProcess, Look now, boolean restarting) {
+        return now.process() == oldProcess || !(now.active() || restarting);
+    }
+
+    /** How to go back from an etcd that stays. {@code --restart-etcd} is of no use, because it waits for a healthy cluster. */
+    public static String advice(Restart restart, Optional<EtcdVersion> old, Optional<EtcdVersion> cluster) {
+        String thenRestart = ", and then systemctl restart etcd, unless the quorum depends on this member";
+        String restore = "restore the snapshot from before the upgrade: see \"Roll back\" in docs/upgrades.md";
+        if (restart != Restart.FOR_VERSION) {
+            return "To go back, run etcd-aws setup --again with the old values" + thenRestart;
+        }
+        if (old.isPresent()
+                && cluster.isPresent()
+                && Restart.whyTooOld(old.get(), cluster.get()).isPresent()) {
+            return "The cluster now has the version " + cluster.get() + ", so etcd " + old.get()
+                    + " no longer starts with this data. To go back, " + restore;
+        }
+        return "To go back while a member still runs "
+                + old.map(it -> "etcd " + it).orElse("the old minor version")
+                + ", run etcd-aws setup --again --etcd OLD" + thenRestart + ". If none does, " + restore;
     }
 }

@@ -108,6 +108,17 @@ public final class SetupOptions {
         return words;
     }
 
+    /** The stored options by name, except those that are lines of a settings file. */
+    public Map<String, String> byName() {
+        Map<String, String> all = new HashMap<>();
+        STORED_VALUES.forEach(name -> value(name).ifPresent(it -> all.put(name, it)));
+        STORED_FLAGS.stream().filter(flags::contains).forEach(name -> all.put(name, "on"));
+        if (!tlsNames.isEmpty()) {
+            all.put("--tls-name", String.join(",", tlsNames));
+        }
+        return all;
+    }
+
     Optional<String> value(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A machine in a directory, with the package installed. Its programs succeed and print nothing, unless a test says otherwise. */
@@ -37,6 +38,10 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     public final Machine machine;
     public Tls authority = Tls.SEPARATE_AUTHORITIES;
     public int deniedDownloads;
+
+    /** Comes between setup and each program. */
+    public UnaryOperator<Answer> fault = answer -> answer;
+
     public String etcdVersions = "";
 
     /** Whether the real clients call the servers that the environment names. */
@@ -55,6 +60,7 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
         }
         write("/bin/sh", program("amd", "sh"));
         write("/dev/console", "");
+        write(WayBack.LOCK, "");
         prints("id -u", "0");
         prints("uname -m", "x86_64");
         for (String failing : List.of("mountpoint", "systemctl -q is-", "systemctl cat", "blkid")) {
@@ -89,14 +95,19 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
         return Files.readString(machine.path(file));
     }
 
-    /** The content of each file, and the name of each directory and link. */
+    /** The mode and content of each file and directory, and the target of each link. */
     public Map<String, String> files() throws IOException {
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> all = Files.walk(machine.root())) {
             for (Path file : all.toList()) {
                 files.put(
-                        file.toString(),
-                        Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+                        machine.root().relativize(file).toString(),
+                        Files.isSymbolicLink(file)
+                                ? "-> " + Files.readSymbolicLink(file)
+                                : Files.getAttribute(file, "unix:mode") + " "
+                                        + (Files.isRegularFile(file)
+                                                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                                                : ""));
             }
         }
         return files;
@@ -138,6 +149,10 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
         }
         String line = String.join(" ", command).replace(machine.root().toString(), "");
         calls.add(line);
+        return fault.apply(same -> answer(same, line)).to(command);
+    }
+
+    private Result answer(List<String> command, String line) throws IOException {
         for (Map.Entry<String, Answer> answer : answers) {
             if (line.startsWith(answer.getKey())) {
                 return answer.getValue().to(command);
@@ -197,8 +212,8 @@ public final class FakeHost implements Host.Opener, Host.Cloud, Host.Certificate
     }
 
     @Override
-    public List<String> renew() {
-        calls.add("renew");
+    public List<String> renew() throws IOException {
+        require("renew");
         return List.of();
     }
 }

@@ -1,0 +1,53 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.files.Links;
+import io.etcdaws.model.Shell;
+import io.etcdaws.node.Machine;
+import io.etcdaws.reconcile.CommandFailed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds out what etcd's user could replace. Root neither obeys nor runs such a file, and writes into no such directory. */
+record EtcdUser(Machine machine, String user, String group) {
+    private static final int GROUP_WRITES = 0b010_000;
+    private static final int ALL_WRITE = 0b010;
+
+    /** The ids are empty until the package has created the user. */
+    static EtcdUser of(Machine machine) throws IOException {
+        return new EtcdUser(
+                machine,
+                machine.programs().run("id", "--user", "etcd").output().strip(),
+                machine.programs().run("id", "--group", "etcd").output().strip());
+    }
+
+    void requireNoAccess(String file) throws IOException, CommandFailed {
+        Host.refuse(accessTo(file)
+                .map(path -> Shell.quote(path.toString()))
+                .map(name -> "nothing was changed, because etcd's user can write to " + name
+                        + ", which root relies on. Check its content, and run: chown root " + name + "; chmod go-w "
+                        + name));
+    }
+
+    /** The file, or a directory above it, if that user can write to it. */
+    Optional<Path> accessTo(String file) throws IOException {
+        for (Path end : List.of(machine.path(file), Links.resolve(machine.path(file)))) {
+            for (Path path = end; path != null && !path.equals(machine.root()); path = path.getParent()) {
+                if (Files.exists(path) && canWrite(path)) {
+                    return Optional.of(path);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean canWrite(Path path) throws IOException {
+        int mode = (int) Files.getAttribute(path, "unix:mode");
+        return Files.getAttribute(path, "unix:uid").toString().equals(user)
+                || ((mode & GROUP_WRITES) != 0
+                        && Files.getAttribute(path, "unix:gid").toString().equals(group))
+                || (mode & ALL_WRITE) != 0;
+    }
+}

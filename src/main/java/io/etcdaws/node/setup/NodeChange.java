@@ -1,0 +1,21 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.reconcile.CommandFailed;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * One step of {@code setup}.
+ *
+ * @param lines what it does, for the plan and while it runs; empty if that is only routine
+ */
+record NodeChange(List<String> lines, Work work) {
+    interface Work {
+        /** Records its way back before each thing that it does, because it may fail halfway. */
+        void apply(WayBack back) throws IOException, CommandFailed;
+    }
+
+    NodeChange(String line, Work work) {
+        this(List.of(line), work);
+    }
+}

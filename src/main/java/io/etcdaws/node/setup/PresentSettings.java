@@ -1,0 +1,65 @@
+package io.etcdaws.node.setup;
+
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.config.EnvironmentFile;
+import io.etcdaws.node.StoredOptions;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.rules.setup.Layout;
+import io.etcdaws.rules.setup.SettingChanges;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Compares the settings of this node, including those that were edited by hand, with those of a run. */
+record PresentSettings(Host host) {
+    /** Empty for a file that is new, or has no settings. */
+    List<String> changesIn(String file, String content) throws IOException {
+        boolean isOptions = file.equals(StoredOptions.FILE);
+        Function<String, Map<String, String>> parser =
+                isOptions ? text -> GivenOptions.of(text.lines().toList()).byName() : PresentSettings::variables;
+        return host.machine()
+                .read(isOptions ? FirstRelease.lastOptions(host.machine()) : file)
+                .filter(present -> isOptions || file.endsWith(".env"))
+                .map(present -> new SettingChanges(parser.apply(present), parser.apply(content)).describe(file))
+                .orElse(List.of());
+    }
+
+    /** The map has the new content of each settings file. */
+    void requireSurvivable(Map<String, String> files) throws IOException, CommandFailed {
+        Map<String, String> before = new HashMap<>();
+        Map<String, String> after = new HashMap<>();
+        for (String file : List.of(Layout.SETTINGS, Layout.ETCD_SETTINGS)) {
+            Optional<String> present = host.machine().read(file);
+            if (present.isPresent()) {
+                before.putAll(variables(present.get()));
+                after.putAll(variables(files.getOrDefault(file, "")));
+            }
+        }
+        SettingChanges changes = new SettingChanges(before, after);
+        Path member = host.path(changes.dataDirectory() + "/member");
+        if (Files.exists(member, LinkOption.NOFOLLOW_LINKS) || new DataVolume(host).isUnmounted()) {
+            Host.refuse(changes.whyFatal(member.resolve("snap/db").toFile().length()));
+        }
+    }
+
+    /** Of a broken file, which setup is there to replace, the sound lines count. */
+    private static Map<String, String> variables(String text) {
+        Map<String, String> variables = new HashMap<>();
+        try {
+            EnvironmentFile.parse("", text.getBytes(StandardCharsets.UTF_8))
+                    .assignments()
+                    .forEach(it -> variables.put(it.name(), it.value()));
+        } catch (ConfigurationException e) {
+            text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(variables(line)));
+        }
+        variables.values().removeIf(String::isEmpty);
+        return variables;
+    }
+}
