@@ -5,6 +5,7 @@ import io.etcdaws.aws.AwsSettings;
 import io.etcdaws.aws.CallListener;
 import io.etcdaws.aws.GroupScanner;
 import io.etcdaws.aws.ImdsClient;
+import io.etcdaws.aws.InstanceMetadata;
 import io.etcdaws.aws.MetadataReader;
 import io.etcdaws.aws.NoticeWatcher;
 import io.etcdaws.config.Settings;
@@ -75,9 +76,22 @@ public record Assembly(
     }
 
     public Behavior<Reconciler.Command> reconciler(CompletableFuture<RunResult> result) {
+        return reconciler(
+                result, settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1, Optional.empty());
+    }
+
+    /**
+     * The same with other ways to observe.
+     *
+     * @param patience how many probe timeouts a peer has to answer
+     * @param machine replaces the instance metadata
+     */
+    public Behavior<Reconciler.Command> reconciler(
+            CompletableFuture<RunResult> result, int patience, Optional<InstanceMetadata> machine) {
         return Behaviors.setup(context -> {
             try {
-                return Reconciler.create(services(context, result), settings.policy(), settings.reconcile(), result);
+                return Reconciler.create(
+                        services(context, result, patience, machine), settings.policy(), settings.reconcile(), result);
             } catch (RuntimeException e) {
                 // Reports the failure itself, not only that the system has stopped.
                 result.completeExceptionally(e);
@@ -86,13 +100,16 @@ public record Assembly(
         });
     }
 
-    private Reconciler.Services services(ActorContext<Reconciler.Command> context, CompletionStage<RunResult> ended) {
+    private Reconciler.Services services(
+            ActorContext<Reconciler.Command> context,
+            CompletionStage<RunResult> ended,
+            int patience,
+            Optional<InstanceMetadata> machine) {
         AwsSettings aws = settings.aws();
         EtcdSettings etcd = settings.etcd();
         HttpEtcdClient etcdClient = client.apply(context.getSystem());
-        int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
         PeersFile peersFile = FilesystemPeersFile.at(settings.peersFile().path());
-        ImdsClient metadata = ImdsClient.create(context.getSystem(), aws);
+        InstanceMetadata metadata = machine.orElseGet(() -> ImdsClient.create(context.getSystem(), aws));
         AwsGroupSource group = AwsGroupSource.create(context.getSystem(), aws, awsCalls);
         // A reload starts another reconciler.
         ended.whenComplete((outcome, failure) -> group.close());

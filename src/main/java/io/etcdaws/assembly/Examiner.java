@@ -6,6 +6,8 @@ import io.etcdaws.datadir.EtcdData;
 import io.etcdaws.datadir.EtcdOutput;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.Examination;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.StoppedData;
 import io.etcdaws.model.Trial;
 import io.etcdaws.model.Trial.Outcome;
@@ -56,6 +58,11 @@ public final class Examiner {
 
     synchronized boolean hasShortLog() {
         return read().filter(it -> it.data.hasShortLog()).isPresent();
+    }
+
+    /** Only a member has data to examine. */
+    public Observation addTo(Observation seen, Policy policy) {
+        return policy.role() == Policy.Role.MEMBER ? seen.with(examine()) : seen;
     }
 
     public synchronized Examination examine() {

@@ -20,6 +20,7 @@ import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.Policy.Role;
+import io.etcdaws.os.Threads;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFile;
 import io.etcdaws.peersfile.WitnessFile;
@@ -32,6 +33,7 @@ import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.rules.maintenance.Intervention;
 import io.etcdaws.rules.membership.Reason;
 import java.net.InetSocketAddress;
@@ -145,6 +147,15 @@ final class PeriodicAssembly implements JobReports {
         if (settings.policy().role() == Role.MEMBER) {
             jobs.configure(context, parts);
         }
+        status.checkWith((seen, recording) -> Threads.start("page-checks", () -> {
+                    BackupFacts backup = new BackupFacts(
+                            settings, location -> parts.store().open(seen), (snapshots, cluster) -> recording, false);
+                    return Checkup.of(
+                            seen,
+                            settings.policy(),
+                            new CheckupFacts(settings, system, client).of(seen, backup, Optional.empty()));
+                })
+                .result());
         return new Assembly(
                 settings,
                 clock,

@@ -1,6 +1,7 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.assembly.Assembly;
+import io.etcdaws.assembly.CheckupFacts;
 import io.etcdaws.assembly.DatabaseDirectory;
 import io.etcdaws.assembly.SnapshotStores;
 import io.etcdaws.aws.AwsFailure;
@@ -8,6 +9,8 @@ import io.etcdaws.aws.AwsGroupActions;
 import io.etcdaws.aws.AwsGroupSource;
 import io.etcdaws.aws.BlockingCall;
 import io.etcdaws.aws.CallListener;
+import io.etcdaws.aws.InstanceMetadata;
+import io.etcdaws.aws.OutsideMachine;
 import io.etcdaws.config.Settings;
 import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.etcd.CredentialFiles;
@@ -36,9 +39,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 
 /** A command's access to the group, its etcd and its snapshots. All methods block. */
@@ -62,6 +67,18 @@ public final class ClusterAccess implements AutoCloseable {
 
     /** Observes for one round. Changes nothing. */
     public Observation observe() throws CommandFailed {
+        return observeWith(Assembly::reconciler);
+    }
+
+    /** The same, but a peer has only one probe timeout. From outside the group, it needs the metadata only if no region is set. */
+    public Observation glance(boolean fromOutside) throws CommandFailed {
+        Optional<InstanceMetadata> machine = fromOutside ? OutsideMachine.of(settings.aws()) : Optional.empty();
+        return observeWith((assembly, outcome) -> assembly.reconciler(outcome, 1, machine));
+    }
+
+    private Observation observeWith(
+            BiFunction<Assembly, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> behavior)
+            throws CommandFailed {
         CompletableFuture<Observation> seen = new CompletableFuture<>();
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         CompletionStage<RunResult> ended = outcome;
@@ -78,7 +95,7 @@ public final class ClusterAccess implements AutoCloseable {
         Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
         observations++;
         ActorRef<Reconciler.Command> reconciler =
-                system.systemActorOf(assembly.reconciler(outcome), "observation-" + observations, Props.empty());
+                system.systemActorOf(behavior.apply(assembly, outcome), "observation-" + observations, Props.empty());
         try {
             last = Optional.of(seen.join());
             return last.get();
@@ -130,6 +147,10 @@ public final class ClusterAccess implements AutoCloseable {
                 client(),
                 this::endpoint,
                 new DatabaseDirectory(settings.dataDirectory().path()));
+    }
+
+    public CheckupFacts checkupFacts() throws CredentialsException {
+        return new CheckupFacts(settings, system, client());
     }
 
     public Comparer comparer() throws CredentialsException {

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +56,15 @@ public final class Session implements AutoCloseable {
 
     /** From here on only warnings are logged, because the results are on standard output. */
     public Settings settings() {
+        return settingsFor(Optional.empty());
+    }
+
+    /** With a group, this machine looks at it from outside, as a proxy does. The first call decides. */
+    public Settings settingsFor(Optional<String> group) {
         if (settings == null) {
             Overrides overrides =
                     Overrides.observing(invocation.value(Options.CONFIG), invocation.value(Options.TIMEOUT));
-            settings = Settings.load(overrides, environment);
+            settings = Settings.load(overrides.lookingAt(group), environment);
             Logging.applyForCommand(settings.log());
         }
         return settings;

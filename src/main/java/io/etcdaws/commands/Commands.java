@@ -26,6 +26,7 @@ public final class Commands {
         return List.of(
                 new SetupCommand(LocalHost::open),
                 new ForInstallCommand(LocalHost::open),
+                new StatusCommand(),
                 new PlanCommand(),
                 new DoctorCommand(),
                 new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")

@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.assembly.BackupFacts;
 import io.etcdaws.assembly.Examiner;
 import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
@@ -14,17 +15,16 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.maintenance.Comparer;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.rules.doctor.Checkup;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.rules.doctor.DataComparison;
 import io.etcdaws.rules.doctor.Upgrade;
-import io.etcdaws.snapshot.SnapshotStore;
-import java.io.IOException;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks this node and its cluster. */
 final class DoctorCommand implements Query {
+    static final ClusterVerdict UNOBSERVED = ClusterVerdict.unknown("this node cannot observe its cluster");
+
     private static final Option<EtcdVersion> UPGRADE_TO = Option.of(
             "--upgrade-to",
             "VERSION",
@@ -57,53 +59,36 @@ final class DoctorCommand implements Query {
 
     @Override
     public Report run(Session session) {
-        return report(checks(session));
-    }
 
-    /** Without an observation, only the reason can be reported. */
-    private static List<Check> checks(Session session) {
         Settings settings = session.settings();
         try {
-            Observation seen = session.cluster().observe().with(new Examiner(settings).examine());
-            Checkup.Facts facts = new DoctorFacts(settings, session.cluster()).of(seen);
+            ClusterAccess cluster = session.cluster();
+            Observation seen = new Examiner(settings).addTo(cluster.observe(), settings.policy());
+            BackupFacts backup = new BackupFacts(
+                    settings,
+                    cluster::store,
+                    new RecordingFacts(settings, cluster, Optional.of(seen))::of,
+                    settings.policy().role() == Policy.Role.MEMBER);
+            Checkup.Facts facts = cluster.checkupFacts()
+                    .of(seen, backup, PeriodicStatus.fetch(settings).flatMap(PeriodicStatus::open));
             List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts));
-            settings.snapshots()
-                    .location()
-                    .flatMap(it -> checkVersioning(it, session.cluster().store(it)))
-                    .ifPresent(checks::add);
-            compareData(seen, session.cluster()).ifPresent(checks::add);
+            compareData(seen, cluster).ifPresent(compared -> {
+                checks.removeIf(earlier -> earlier.name().equals(compared.name()));
+                checks.add(compared);
+            });
             EtcdData data = settings.dataDirectory().data();
             session.invocation()
                     .value(UPGRADE_TO)
                     .ifPresent(version ->
                             checks.addAll(Upgrade.to(version, seen, data.optionsOfEtcd(), data.hasV2Keys())));
-            return checks;
+            return report(ClusterVerdict.of(seen), checks);
         } catch (CommandFailed e) {
-            return List.of(failed(e));
+            return report(UNOBSERVED, List.of(failed(e)));
         } catch (CredentialsException e) {
-            return List.of(failed("certificates", e, "correct etcd.tls or etcd.password-file, and run this as root"));
+            return report(
+                    UNOBSERVED,
+                    List.of(failed("certificates", e, "correct etcd.tls or etcd.password-file, and run this as root")));
         }
-    }
-
-    /** Empty for a directory. */
-    static Optional<Check> checkVersioning(URI location, SnapshotStore store) {
-        String name = "bucket";
-        return store.versions().map(versions -> {
-            try {
-                return versions.areKept()
-                        ? new Check(name, "it keeps deleted and overwritten files as versions", Optional.empty())
-                        : Check.warning(
-                                name,
-                                "it keeps no versions, so one node or one mistake can destroy all backups",
-                                "update the stack. For your own bucket, let noncurrent versions expire, and run: aws s3api put-bucket-versioning --bucket "
-                                        + location.getAuthority() + " --versioning-configuration Status=Enabled");
-            } catch (IOException e) {
-                return Check.warning(
-                        name,
-                        "cannot tell whether it keeps versions: " + e.getMessage(),
-                        "update the stack, or allow what etcd-aws iam-policy snapshots prints");
-            }
-        });
     }
 
     /** Empty if there is nothing to compare. */
@@ -153,15 +138,15 @@ final class DoctorCommand implements Query {
             String finding,
             @Nullable String fix) {}
 
-    private record Result(boolean ok, List<Line> checks) {}
+    private record Result(boolean ok, ClusterVerdict verdict, List<Line> checks) {}
 
-    static Report report(List<Check> checks) {
+    static Report report(ClusterVerdict ofMembers, List<Check> checks) {
         List<Line> lines = checks.stream()
                 .map(it ->
                         new Line(it.name(), it.holds(), it.finding(), it.fix().orElse(null)))
                 .toList();
-        boolean healthy = checks.stream().allMatch(Check::holds);
-        return Report.of(text(checks), new Result(healthy, lines))
-                .withExitCode(healthy ? ExitCode.DONE : ExitCode.UNHEALTHY);
+        ClusterVerdict verdict = ofMembers.after(checks);
+        return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict, lines))
+                .withExitCode(verdict.fails() ? ExitCode.UNHEALTHY : ExitCode.DONE);
     }
 }

@@ -6,10 +6,12 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.HttpChangeSource;
+import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
 import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.Restorable;
@@ -21,28 +23,51 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Finds out for a command how far the backup of a cluster is behind, and what can be restored. Without an observation, it only asks the store. */
 record RecordingFacts(Settings settings, ClusterAccess access, Optional<Observation> seen) {
 
     /** Empty if the cluster has no recorded changes, and this node does not try to record any. */
     Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException {
+        return read(snapshots, cluster, true);
+    }
+
+    /** The same, but it does not list the changes if periodic mode knows that the latest can be restored. */
+    Optional<RecordingHealth> briefly(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException {
+        return read(snapshots, cluster, false);
+    }
+
+    private Optional<RecordingHealth> read(Snapshots snapshots, ClusterId cluster, boolean lists)
+            throws IOException, CredentialsException {
         Optional<Duration> interval = settings.changes().interval();
         boolean recordable = interval.isPresent()
+                && settings.policy().role() == Policy.Role.MEMBER
                 && seen.isPresent()
                 && seen.get().ownEtcd() instanceof Serving own
                 && own.cluster().equals(cluster);
         Optional<RecordingView> told =
                 recordable ? PeriodicStatus.fetch(settings).map(PeriodicStatus::recording) : Optional.empty();
         // Before the listing, so that later changes do not count as missing.
-        OptionalLong ofMember = recordable && told.isEmpty() ? revisionOfMember() : OptionalLong.empty();
+        OptionalLong ofMember =
+                interval.isPresent() && told.isEmpty() ? revisionOfMember(cluster) : OptionalLong.empty();
         if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
             return Optional.empty();
         }
-        Restorable restorable = StoredHistory.NONE
-                .update(snapshots, cluster)
-                .restorable(List.of())
-                .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
+        List<Restorable.Span> spans =
+                told.filter(it -> !lists && !it.endsInGap()).map(RecordingView::spans).orElse(List.of()).stream()
+                        .map(it -> new Restorable.Span(
+                                Instant.parse(it.from()),
+                                Instant.parse(it.to()),
+                                it.firstRevision(),
+                                it.lastRevision()))
+                        .toList();
+        Restorable restorable = !spans.isEmpty()
+                ? new Restorable(spans, false)
+                : StoredHistory.NONE
+                        .update(snapshots, cluster)
+                        .restorable(List.of())
+                        .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
         Duration every = interval.orElse(Duration.ZERO);
         return Optional.of(told.map(it -> new RecordingHealth(
                         every,
@@ -56,11 +81,20 @@ record RecordingFacts(Settings settings, ClusterAccess access, Optional<Observat
         return new RecorderState.Failure(told.reason(), Duration.ofSeconds(told.seconds()));
     }
 
-    private OptionalLong revisionOfMember() throws CredentialsException {
+    /** Of this node's member, or else of another one. */
+    private OptionalLong revisionOfMember(ClusterId cluster) throws CredentialsException {
+        Optional<Address> address =
+                seen.flatMap(it -> Stream.concat(Stream.of(it.self().address()), it.peers().keySet().stream())
+                        .filter(peer -> it.peers().get(peer) instanceof Serving serving
+                                && serving.cluster().equals(cluster))
+                        .findFirst());
+        if (address.isEmpty()) {
+            return OptionalLong.empty();
+        }
         try {
-            Endpoint own = access.endpoint(seen.orElseThrow().self().address());
+            Endpoint member = access.endpoint(address.get());
             return OptionalLong.of(
-                    new HttpChangeSource(access.client(), own).position().revision());
+                    new HttpChangeSource(access.client(), member).position().revision());
         } catch (EtcdException e) {
             return OptionalLong.empty();
         }

@@ -33,7 +33,7 @@ final class RunCommand implements Command {
                 .withDetails(
                         "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM.",
                         "Exit codes: 0 success, 1 bug, 2 configuration, 3 instance metadata, 4 group, 5 AWS, 6 timed out,"
-                                + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 doctor found a problem.")
+                                + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 status or doctor found a problem.")
                 .withOptions(
                         Options.ONCE,
                         Options.DRY_RUN.describedAs("The same as the command plan."),
@@ -64,7 +64,8 @@ final class RunCommand implements Command {
                 invocation.value(Options.CONFIG),
                 invocation.value(Options.TIMEOUT),
                 forced.filter(cluster -> !cluster.equals(Options.NO_VALUE)),
-                forced.equals(Optional.of(Options.NO_VALUE)));
+                forced.equals(Optional.of(Options.NO_VALUE)),
+                Optional.empty());
     }
 
     static Report runOnce(Mode mode, Session session) throws Exception {

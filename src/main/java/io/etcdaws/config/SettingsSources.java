@@ -46,6 +46,10 @@ final class SettingsSources {
         List<GivenValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = overrides.timeout();
         timeout.ifPresent(it -> values.add(new GivenValue("once.timeout", it.toString(), "option --timeout")));
+        overrides
+                .group()
+                .ifPresent(group -> Map.of("proxy.group", group, "proxy.by-tag", "false", "group.name", "")
+                        .forEach((key, value) -> values.add(new GivenValue(key, value, "option --group"))));
         Optional<Path> file = overrides.file();
         Config given = ConfigFactory.empty();
         List<String> warnings = List.of();

@@ -15,9 +15,13 @@ public final class BackupStore implements AutoCloseable {
         this.opener = opener;
     }
 
-    synchronized Snapshots snapshots(Observation seen) {
+    public synchronized SnapshotStore open(Observation seen) {
         store = store.or(() -> Optional.of(opener.apply(seen)));
-        return Snapshots.of(store.orElseThrow(), seen.group().name());
+        return store.orElseThrow();
+    }
+
+    Snapshots snapshots(Observation seen) {
+        return Snapshots.of(open(seen), seen.group().name());
     }
 
     /** The same location, for work that outlives this configuration. */

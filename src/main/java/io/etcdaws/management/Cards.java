@@ -23,8 +23,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The instances and members of an observation, for the page. */
-record Cards(
+/** The instances and members of an observation, for the page and {@code status}. */
+public record Cards(
         Observation seen,
         OptionalLong quota,
         Function<Address, Optional<Instant>> expiry,
@@ -38,7 +38,7 @@ record Cards(
      * @param quota how large etcd's databases may become, in bytes
      * @param expiry when the certificate of the etcd at an address expires
      */
-    static List<Card> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
+    public static List<Card> of(Observation seen, OptionalLong quota, Function<Address, Optional<Instant>> expiry) {
         Cards cards = new Cards(seen, quota, expiry, SeenCluster.in(seen).map(SeenCluster::view));
         Stream<Card> strays = cards.members()
                 .filter(member -> seen.instanceOf(member).isEmpty())

@@ -9,6 +9,8 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.Restorable;
+import io.etcdaws.rules.doctor.Check;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Decision.Progress;
 import io.etcdaws.view.Headline;
@@ -17,44 +19,13 @@ import io.etcdaws.view.RecordingView;
 import io.etcdaws.view.Severity;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The texts at the top of a node's page. */
 final class NodeView {
-    private static final String ASK_ANOTHER = ". See another node's page";
 
     private NodeView() {}
-
-    static Headline headline(Observation seen) {
-        boolean ownIsHealthy =
-                seen.peers().get(seen.self().address()) instanceof PeerState.Serving serving && serving.healthy();
-        Optional<ClusterView> view = SeenCluster.in(seen).map(SeenCluster::view);
-        int voters = view.map(it -> it.voters().size()).orElse(0);
-        int healthy = view.map(ClusterView::healthyVoters).orElse(0);
-        if (ownIsHealthy && healthy < ClusterView.quorumOf(voters)) {
-            return new Headline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters");
-        }
-        if (view.filter(NodeView::reachesOnlyItself).isPresent()) {
-            return new Headline(Severity.BAD, "No quorum seen: this node reaches no other voter" + ASK_ANOTHER);
-        }
-        if (view.isPresent()) {
-            return Headline.of(
-                    voters, healthy, seen.group().desiredInstances(), view.get().noSpace());
-        }
-        if (seen.group().clusterTag().filter(tag -> !tag.forming()).isEmpty()) {
-            return Headline.NO_CLUSTER;
-        }
-        return seen.reachesNoOther()
-                ? new Headline(Severity.BAD, "Unknown: this node reaches no other node" + ASK_ANOTHER)
-                : new Headline(Severity.BAD, "No working cluster found");
-    }
-
-    private static boolean reachesOnlyItself(ClusterView view) {
-        Stream<PeerState> states = view.voters().stream().map(view::stateOf);
-        long reached = states.filter(PeerState.MemberWithData.class::isInstance).count();
-        return reached == 1 && view.voters().size() > 1;
-    }
 
     static RecordingView recording(RecordingHealth health) {
         return new RecordingView(
@@ -93,6 +64,16 @@ final class NodeView {
     static boolean needsHelp(Decision decision, Headline headline) {
         boolean stuck = decision.progress() == Progress.REFUSES || headline.severity() == Severity.BAD;
         return stuck && !decision.fix().isEmpty();
+    }
+
+    /** Adds what only the checks have found. The round has newer advice about nodes that are down. */
+    static List<Problem> withChecks(List<Problem> known, List<Check> checks, ClusterVerdict ofMembers) {
+        boolean explained = ofMembers.fails() && !known.isEmpty();
+        List<Check> more = checks.stream()
+                .filter(check -> !(explained && Set.of("nodes", "cluster").contains(check.name())))
+                .filter(check -> known.stream().noneMatch(it -> it.text().equals(check.finding())))
+                .toList();
+        return Stream.concat(known.stream(), Problem.in(more).stream()).toList();
     }
 
     /** Members that only their own instance or an operator can bring back. */

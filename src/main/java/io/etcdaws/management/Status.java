@@ -16,8 +16,11 @@ import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.doctor.Check;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Reason;
+import io.etcdaws.view.Headline;
 import io.etcdaws.view.Problem;
 import io.etcdaws.view.View;
 import java.time.Duration;
@@ -53,10 +56,11 @@ public final class Status implements RoundListener {
     private OptionalLong quota = OptionalLong.empty();
     private Function<Address, Optional<Instant>> expiry = address -> Optional.empty();
     private Optional<String> problem = Optional.empty();
+    private Optional<PageChecks> pageChecks = Optional.empty();
     private Optional<Shown> shown = Optional.empty();
 
     /** An answer for the page. */
-    private record Shown(long after, String json) {}
+    private record Shown(long after, Optional<List<Check>> checks, String json) {}
 
     public Status(MonotonicClock clock, String version, Role role, OpenConditions conditions) {
         this.conditions = conditions;
@@ -122,6 +126,15 @@ public final class Status implements RoundListener {
         expiry = known;
     }
 
+    public synchronized void checkWith(PageChecks.Starter starter) {
+        pageChecks = Optional.of(new PageChecks(starter));
+    }
+
+    private Optional<List<Check>> checks() {
+        return last.flatMap(Round::observation)
+                .flatMap(seen -> pageChecks.flatMap(it -> it.of(seen, recording, clock.instant())));
+    }
+
     private static <T> void remember(Deque<T> past, T next) {
         past.addFirst(next);
         if (past.size() > MOST) {
@@ -132,14 +145,19 @@ public final class Status implements RoundListener {
     /** What the page shows, with the events after the one that has this id. */
     synchronized View view(long after) {
         Optional<Observation> seen = observed.flatMap(Round::observation);
+        Optional<List<Check>> checks = checks();
+        List<Problem> problems = problems();
+        ClusterVerdict verdict = problems.isEmpty()
+                ? checks.map(timeline.verdict()::after).orElse(timeline.verdict())
+                : timeline.verdict().after(true, false);
         return new View(
                 seen.map(NodeView::title).orElse("etcd-aws"),
                 startedAt.toEpochMilli(),
                 seen.map(it -> clock.toWallClock(it.now()).toEpochMilli()).orElse(0L),
-                timeline.headline(),
+                Headline.of(verdict),
                 timeline.since().toEpochMilli(),
                 observed.flatMap(Round::decision).map(NodeView::detail).orElse("The first round is not finished yet."),
-                problems(),
+                NodeView.withChecks(problems, checks.orElse(List.of()), timeline.verdict()),
                 seen.map(it -> Cards.of(it, quota, expiry)).orElse(List.of()),
                 recording.map(NodeView::recording).orElse(null),
                 timeline.after(after));
@@ -150,7 +168,7 @@ public final class Status implements RoundListener {
         List<Problem> problems = new ArrayList<>();
         conditions.all().forEach(it -> problems.add(new Problem(it.message(), it.fix())));
         observed.flatMap(Round::decision)
-                .filter(decision -> NodeView.needsHelp(decision, timeline.headline()))
+                .filter(decision -> NodeView.needsHelp(decision, Headline.of(timeline.verdict())))
                 .ifPresent(it -> problems.add(new Problem(it.reason().why(), it.fix())));
         // After a failed round, this may no longer be true.
         last.flatMap(Round::observation).map(NodeView::unhealthyVoters).ifPresent(problems::addAll);
@@ -171,8 +189,10 @@ public final class Status implements RoundListener {
 
     /** The same as JSON. Pages ask each second, so the answer is only made when something is new. */
     synchronized String viewJson(long after) {
-        if (shown.filter(it -> it.after() == after).isEmpty()) {
-            shown = Optional.of(new Shown(after, view(after).toJson() + "\n"));
+        Optional<List<Check>> checks = checks();
+        if (shown.filter(it -> it.after() == after && it.checks().equals(checks))
+                .isEmpty()) {
+            shown = Optional.of(new Shown(after, checks, view(after).toJson() + "\n"));
         }
         return shown.orElseThrow().json();
     }

@@ -7,13 +7,12 @@ import io.etcdaws.reconcile.InterventionAudit;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.SnapshotPoint;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.rules.membership.Reason;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Event;
 import io.etcdaws.view.Event.Topic;
-import io.etcdaws.view.Headline;
 import io.etcdaws.view.Journal;
-import io.etcdaws.view.Severity;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +29,7 @@ final class Timeline {
 
     private Optional<SnapshotPoint> snapshot = Optional.empty();
     private String decision = "";
-    private Headline headline = new Headline(Severity.BUSY, "Not known yet");
+    private ClusterVerdict verdict = new ClusterVerdict(ClusterVerdict.Level.PROBLEM, "Not known yet");
     private Instant since;
     private Optional<Instant> unknownSince = Optional.empty();
 
@@ -44,11 +43,11 @@ final class Timeline {
     }
 
     /** The cluster's health. It is unknown after a failed round. */
-    Headline headline() {
-        return unknownSince.isEmpty() ? headline : new Headline(Severity.BUSY, "Unknown: the last round failed");
+    ClusterVerdict verdict() {
+        return unknownSince.isEmpty() ? verdict : ClusterVerdict.unknown("the last round failed");
     }
 
-    /** Since when the headline has been the same. */
+    /** Since when the verdict has been the same. */
     Instant since() {
         return unknownSince.orElse(since);
     }
@@ -67,11 +66,11 @@ final class Timeline {
     private void observed(Observation seen, Instant now) {
         List<Card> shown = Cards.of(seen, OptionalLong.empty(), address -> Optional.empty());
         followCards(shown, now);
-        Headline current = NodeView.headline(seen);
-        if (!headline.equals(current)) {
-            headline = current;
+        ClusterVerdict current = ClusterVerdict.of(seen);
+        if (!verdict.equals(current)) {
+            verdict = current;
             since = now;
-            Topic topic = current.severity() == Severity.BAD ? Topic.ALERT : Topic.ETCD;
+            Topic topic = current.level() == ClusterVerdict.Level.DOWN ? Topic.ALERT : Topic.ETCD;
             List<String> evidence = shown.stream().map(Timeline::state).toList();
             journal.add(now, topic, current.text(), "", evidence);
         }

@@ -75,7 +75,7 @@ public record Condition(Kind kind, String message, String fix) {
             this.check = check;
         }
 
-        /** The line of {@code doctor} that shows it. For "jobs" and "disk", {@code doctor} asks periodic mode. */
+        /** The line of {@code doctor} that shows it. For what it cannot see itself, {@code doctor} asks periodic mode. */
         public String check() {
             return check;
         }

@@ -25,7 +25,7 @@ public enum ExitCode {
     PEERS_FILE(8),
     /** etcd refused the membership change. */
     ETCD_REFUSED(9),
-    /** A check of {@code doctor} failed. */
+    /** A check of {@code doctor} failed, or {@code status} found that not all is well. */
     UNHEALTHY(10);
 
     /** Any failure of a command that once was a script, such as {@code setup}. */

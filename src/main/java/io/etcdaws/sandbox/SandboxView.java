@@ -35,7 +35,9 @@ final class SandboxView {
         // If no node answers, nobody knows the voters. They are still the same.
         voters = now.members().isEmpty() ? voters : (int) now.voters();
         boolean full = now.nodes().stream().anyMatch(NodeState::isFull);
-        Headline next = Headline.of(voters, (int) now.serving(), now.desired(), full);
+        boolean problem = now.nodes().stream()
+                .anyMatch(node -> !node.status().conditions().isEmpty());
+        Headline next = Headline.of(voters, (int) now.serving(), now.desired(), full, problem);
         if (!next.equals(headline)) {
             headline = next;
             since = Instant.now();

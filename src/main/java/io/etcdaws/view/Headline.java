@@ -1,44 +1,23 @@
 package io.etcdaws.view;
 
 import com.google.gson.annotations.SerializedName;
-import java.util.List;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 
-/** The first line of the page: whether the cluster is fine. */
+/** The first line of the page: the verdict, and its colour. */
 public record Headline(@SerializedName("mood") Severity severity, String text) {
-    public static final Headline NO_CLUSTER = new Headline(Severity.BUSY, "No cluster yet");
+    public static final Headline NO_CLUSTER = of(0, 0, 0, false, false);
 
-    private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
+    public static Headline of(ClusterVerdict verdict) {
+        Severity severity = switch (verdict.level()) {
+            case OK -> Severity.GOOD;
+            case UNCHECKED, WARNING, PROBLEM -> Severity.BUSY;
+            case DOWN -> Severity.BAD;
+        };
+        return new Headline(severity, verdict.text());
+    }
 
-    /**
-     * Summarizes the cluster's health.
-     *
-     * @param voters the members with a vote
-     * @param healthy those that serve and reach each other
-     * @param wanted how many voters there should be
-     * @param full whether etcd refuses writes, because its database is full
-     */
-    public static Headline of(int voters, int healthy, int wanted, boolean full) {
-        int quorum = voters / 2 + 1;
-        if (voters == 0) {
-            return NO_CLUSTER;
-        }
-        if (healthy < quorum) {
-            return new Headline(Severity.BAD, "No quorum: etcd needs " + quorum + " of its " + voters + " voters");
-        }
-        if (full) {
-            return new Headline(Severity.BAD, "Read-only: the database is full");
-        }
-        String count = healthy + " of " + voters + (voters == 1 ? " voter" : " voters");
-        String left = (healthy - quorum < NUMBERS.size() ? NUMBERS.get(healthy - quorum) : "" + (healthy - quorum))
-                + " can fail";
-        if (healthy < voters) {
-            return new Headline(Severity.BUSY, "Degraded: " + count + " healthy, " + left);
-        }
-        if (voters < wanted) {
-            return new Headline(
-                    Severity.BUSY, "Incomplete: " + voters + " of " + wanted + " voters have joined, " + left);
-        }
-        // Two voters should be temporary: they are more likely to fail than one.
-        return new Headline(voters == 2 ? Severity.BUSY : Severity.GOOD, "Healthy: " + count + ", " + left);
+    /** For the sandbox, which counts the voters itself. */
+    public static Headline of(int voters, int healthy, int wanted, boolean full, boolean problem) {
+        return of(ClusterVerdict.of(voters, healthy, wanted, full).after(problem, false));
     }
 }

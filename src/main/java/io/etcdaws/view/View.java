@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param title whose page it is
  * @param run identifies the run of the program; each run counts its events from 1
  * @param checkedAt when the cluster was last checked, or 0
- * @param since when the headline became true
+ * @param since since when the voters have been as the headline says
  * @param detail what happens now
  * @param recording missing if no changes are recorded
  * @param events those that the page does not have yet, the oldest first

@@ -21,7 +21,7 @@ export function set(target, values) {
 export const setText = (element, text) => set(element, { textContent: text });
 
 // A command begins with a program and one of its words. It ends with its sentence, or before a word that no command has.
-const PROGRAM = /(?:etcd-aws (?:--|snapshot|doctor|defrag|plan|setup|restart-etcd|certificates|history|undo)|etcdctl |aws (?:autoscaling|ec2|ssm|cloudformation) |systemctl |journalctl -)/;
+const PROGRAM = /(?:etcd-aws (?:--|snapshot|status|resume|doctor|defrag|plan|setup|restart-etcd|certificates|history|undo)|etcdctl |aws (?:autoscaling|ec2|ssm|cloudformation) |systemctl |journalctl -)/;
 const ARGUMENTS = /(?:\$\([^)]*\)|'[^']*'|(?![.,;:](?: |$)| \(| (?:and|or|on|if|to|as|says|shows|there|first)\b(?!\S*[-=]))[^)])*/;
 const COMMAND = new RegExp(`(?<![\\w/-])(${PROGRAM.source}${ARGUMENTS.source})`);
 

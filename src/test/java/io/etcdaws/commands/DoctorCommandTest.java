@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.assembly.BackupFacts;
 import io.etcdaws.cli.OutputFormat;
 import io.etcdaws.cli.Report;
 import io.etcdaws.config.Defaults;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.doctor.Check;
+import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.snapshot.S3Store;
 import io.etcdaws.snapshot.SnapshotStore;
 import java.net.URI;
@@ -33,7 +35,8 @@ class DoctorCommandTest {
     void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
         List<Check> checks = List.of(DoctorCommand.failed(new CommandFailed(code, "no answer")));
 
-        JsonObject told = JsonParser.parseString(DoctorCommand.report(checks).as(OutputFormat.JSON))
+        JsonObject told = JsonParser.parseString(
+                        DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON))
                 .getAsJsonObject()
                 .getAsJsonArray("checks")
                 .get(0)
@@ -61,7 +64,8 @@ class DoctorCommandTest {
                 SnapshotStore store = new S3Store(
                         kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
             Report report = DoctorCommand.report(
-                    DoctorCommand.checkVersioning(location, store).stream().toList());
+                    ClusterVerdict.of(3, 3, 3, false),
+                    BackupFacts.checkVersioning(location, store).stream().toList());
             assertTrue(report.text().startsWith(said), report.text());
             assertEquals(ExitCode.DONE, report.exitCode());
         } finally {

@@ -83,7 +83,8 @@ public final class PresentJson {
         for (ExitCode code : ExitCode.values()) {
             checks.add(DoctorCommand.failed(new CommandFailed(code, Specimens.TEXT)));
         }
-        shape.add("doctor", DoctorCommand.report(checks).as(OutputFormat.JSON));
+        shape.add(
+                "doctor", DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON));
     }
 
     private void addLog() {

@@ -41,7 +41,14 @@ public final class Defaults<R extends Record> {
     }
 
     static Overrides withFile(Optional<Path> file) {
-        return new Overrides(ReconcileSettings.Mode.PERIODIC, true, file, Optional.empty(), Optional.empty(), false);
+        return new Overrides(
+                ReconcileSettings.Mode.PERIODIC,
+                true,
+                file,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.empty());
     }
 
     public static <R extends Record> Defaults<R> of(R settings) {

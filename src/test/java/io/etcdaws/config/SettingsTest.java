@@ -183,7 +183,8 @@ final class SettingsTest {
                 Optional.of(file),
                 Optional.of(Duration.ofMinutes(3)),
                 Optional.of("c1"),
-                false);
+                false,
+                Optional.empty());
 
         Settings settings = Settings.load(overrides, environment);
 

@@ -42,7 +42,8 @@ class DiskSpaceIT extends WholeProgramTest {
                 List.of(
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-launch, so it does not wait until a new node is ready",
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-terminate, so instances are terminated before their members have left",
-                        "FAIL  snapshots: there are no backups of etcd's data"),
+                        "FAIL  snapshots: there are no backups of etcd's data",
+                        "Serving, but needs attention: 3 of 3 voters, one can fail"),
                 doctor.stdout()
                         .lines()
                         .filter(line -> !line.startsWith("ok "))

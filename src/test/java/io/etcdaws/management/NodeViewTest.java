@@ -24,6 +24,7 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.rules.backup.Backups;
+import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.view.Card;
 import io.etcdaws.view.Card.Move;
 import io.etcdaws.view.Event;
@@ -33,8 +34,10 @@ import io.etcdaws.view.Severity;
 import io.etcdaws.view.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class NodeViewTest {
@@ -52,6 +55,24 @@ class NodeViewTest {
                 "Degraded: 2 of 3 voters healthy, none can fail",
                 view().headline().text());
         assertEquals(Samples.T0.toEpochMilli(), view().since());
+    }
+
+    @Test
+    void isNotGreenBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
+        List<CompletableFuture<List<Check>>> runs = new ArrayList<>();
+        status.checkWith((seen, recording) -> {
+            runs.add(new CompletableFuture<>());
+            return runs.get(runs.size() - 1);
+        });
+        ended(converged(withPeers(serving(1), serving(2), serving(3))));
+        assertEquals(0, runs.size(), "no page is open");
+        assertEquals(new Headline(Severity.BUSY, "Serving: 3 of 3 voters, one can fail"), view().headline());
+        assertTrue(status.viewJson(0).contains("\"problems\":[]"));
+
+        runs.get(0).complete(List.of(new Check("group", "no hook", Optional.of("add it"))));
+        assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
+        assertEquals(List.of(new Problem("no hook", "add it")), view().problems());
+        assertEquals(1, runs.size());
     }
 
     @Test

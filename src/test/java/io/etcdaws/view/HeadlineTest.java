@@ -10,8 +10,8 @@ class HeadlineTest {
     @CsvSource(delimiter = '|', textBlock = """
             0 | 0 | 0 | false | BUSY | No cluster yet
             2 | 2 | 3 | false | BUSY | Incomplete: 2 of 3 voters have joined, none can fail
-            1 | 1 | 0 | false | GOOD | Healthy: 1 of 1 voter, none can fail
-            2 | 2 | 0 | false | BUSY | Healthy: 2 of 2 voters, none can fail
+            1 | 1 | 0 | false | BUSY | Serving, with a warning: 1 of 1 voter, none can fail
+            2 | 2 | 0 | false | BUSY | Serving, with a warning: 2 of 2 voters, none can fail
             3 | 3 | 0 | false | GOOD | Healthy: 3 of 3 voters, one can fail
             5 | 5 | 0 | false | GOOD | Healthy: 5 of 5 voters, two can fail
             3 | 2 | 0 | false | BUSY | Degraded: 2 of 3 voters healthy, none can fail
@@ -22,6 +22,6 @@ class HeadlineTest {
             """)
     void saysWhetherTheClusterIsFine(
             int voters, int healthy, int wanted, boolean full, Severity severity, String text) {
-        assertEquals(new Headline(severity, text), Headline.of(voters, healthy, wanted, full));
+        assertEquals(new Headline(severity, text), Headline.of(voters, healthy, wanted, full, false));
     }
 }

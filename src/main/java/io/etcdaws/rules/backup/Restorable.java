@@ -38,7 +38,7 @@ public record Restorable(List<Span> spans, boolean endsInGap, List<ChangeFile> s
         }
 
         /** So that the time, given to {@code --at}, includes what happened in its second. */
-        private static Instant roundUp(Instant time) {
+        public static Instant roundUp(Instant time) {
             return time.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
         }
     }

@@ -34,73 +34,121 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Examines this node and its cluster, for {@code etcd-aws doctor}. */
+/** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
 public final class Checkup {
     /**
      * Facts that a round does not observe.
      *
      * @param now the wall clock
      * @param denied why AWS denied a call that changes nothing, if it did
-     * @param missingHooks the configured lifecycle hooks that the group does not have
+     * @param missingHooks the configured lifecycle hooks that the group does not have; empty if AWS did not tell
      * @param clockOff the largest difference between this node's clock and another node's, if known
      * @param certificates when each file expires
      * @param diskFree the free share of the disk with etcd's data
      * @param slowWrites the share of writes to it that took longer than a heartbeat
      * @param quota of the databases
      * @param connections the members that each member is connected to, as its own metrics say
-     * @param lastDrill when a snapshot was last restored in a drill
-     * @param earlier snapshots with data that the cluster lacks
-     * @param recording empty if no changes are recorded, or if that is not known
      * @param open the conditions of periodic mode; empty if it does not answer
      */
     public record Facts(
             Instant now,
             Optional<String> denied,
-            Map<Transition, String> missingHooks,
+            Optional<Map<Transition, String>> missingHooks,
             Optional<Duration> clockOff,
             Map<String, Instant> certificates,
             OptionalDouble diskFree,
             OptionalDouble slowWrites,
             OptionalLong quota,
             Map<MemberId, Set<MemberId>> connections,
+            Stored stored,
+            Optional<List<Condition>> open) {}
+
+    /**
+     * What the store has.
+     *
+     * @param lastDrill when a snapshot was last restored in a drill
+     * @param earlier snapshots with data that the cluster lacks
+     * @param recording empty if no changes are recorded
+     * @param problem why all this is unknown
+     */
+    public record Stored(
             Backups backups,
             Optional<Instant> lastDrill,
             Optional<EarlierSnapshots> earlier,
             Optional<RecordingHealth> recording,
-            Optional<List<Condition>> open) {}
+            Optional<Check> bucket,
+            Optional<String> problem) {
+        public static Stored unread(Backups backups, Optional<String> problem) {
+            return new Stored(backups, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), problem);
+        }
+
+        /** Only on a member does a missing location mean that there is no backup. */
+        public boolean isKnownTo(Policy.Role role) {
+            return problem.isEmpty()
+                    && (role == Policy.Role.MEMBER || backups.location().isPresent());
+        }
+    }
 
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
     private static final Duration MOST_WITHOUT_DRILL = Duration.ofDays(14);
+    private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final double LEAST_DISK_FREE = 0.1;
     private static final double MOST_SLOW_WRITES = 0.01;
 
     private final Observation seen;
     private final Facts facts;
+    private final Policy.Role role;
     private final List<Condition> conditions;
     private final List<Check> checks = new ArrayList<>();
 
     private Checkup(Observation seen, Policy policy, Facts facts) {
         this.seen = seen;
         this.facts = facts;
-        this.conditions = new ArrayList<>(Conditions.of(seen, policy));
-        facts.backups().condition().ifPresent(conditions::add);
-        facts.recording().flatMap(RecordingHealth::condition).ifPresent(conditions::add);
-        // The other kinds are checked anew, because the operator may just have fixed them.
-        facts.open().orElse(List.of()).stream()
-                .filter(it -> Set.of("jobs", "disk").contains(it.kind().check()))
-                .forEach(conditions::add);
+        this.role = policy.role();
+        this.conditions = new ArrayList<>(isMember() ? Conditions.of(seen, policy) : Conditions.fromOutside(seen));
+        facts.stored().backups().condition().ifPresent(conditions::add);
+        facts.stored().recording().flatMap(RecordingHealth::condition).ifPresent(conditions::add);
+        conditions.addAll(facts.open().orElse(List.of()).stream()
+                .filter(this::onlyPeriodicModeSees)
+                .toList());
     }
 
-    /** All checks, at least one line for each. */
+    /** The other kinds are checked anew, because the operator may just have fixed them. */
+    private boolean onlyPeriodicModeSees(Condition open) {
+        return switch (open.kind()) {
+            case BAD_DATA, TAG_REFUSED -> conditions.stream().noneMatch(it -> it.kind() == open.kind());
+            case DRILL_SKIPPED -> !wasDrilledWithin(BETWEEN_DRILLS);
+            default ->
+                Set.of("jobs", "disk", DataComparison.NAME).contains(open.kind().check());
+        };
+    }
+
+    private boolean wasDrilledWithin(Duration time) {
+        return facts.stored()
+                .lastDrill()
+                .filter(at -> at.plus(time).isAfter(facts.now()))
+                .isPresent();
+    }
+
+    private boolean isMember() {
+        return role == Policy.Role.MEMBER;
+    }
+
+    /** All checks, at least one line for each. Only a member checks its own machine. */
     public static List<Check> of(Observation seen, Policy policy, Facts facts) {
         Checkup checkup = new Checkup(seen, policy, facts);
         checkup.checkAws();
         checkup.checkNodes();
-        checkup.checkMachine();
-        checkup.checkData();
+        checkup.checkCertificates();
+        if (checkup.isMember()) {
+            checkup.checkMachine();
+            checkup.checkData();
+        }
         checkup.checkDatabase();
         checkup.checkBackups();
         facts.open().ifPresent(any -> checkup.end("jobs", "none has failed or stalled"));
+        facts.stored().bucket().ifPresent(checkup.checks::add);
+        checkup.reportConditions(DataComparison.NAME);
         return checkup.checks;
     }
 
@@ -114,11 +162,19 @@ public final class Checkup {
         checks.add(new Check(name, finding, Optional.of(first + fix)));
     }
 
-    /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
-    private void end(String name, String finding) {
+    private void reportConditions(String name) {
         conditions.stream()
                 .filter(condition -> condition.kind().check().equals(name))
                 .forEach(condition -> fail(name, condition.message(), condition.fix()));
+    }
+
+    private void unknownWithoutEtcd(String name) {
+        fail(name, "some checks cannot run while etcd does not answer", "correct the other problems first");
+    }
+
+    /** Ends a check: reports its conditions, and if nothing is wrong, what was found. */
+    private void end(String name, String finding) {
+        reportConditions(name);
         if (checks.stream().noneMatch(check -> check.name().equals(name))) {
             checks.add(new Check(name, finding, Optional.empty()));
         }
@@ -135,12 +191,24 @@ public final class Checkup {
                     "wait until AWS has launched the others. If it does not: aws autoscaling describe-scaling-activities"
                             + " --auto-scaling-group-name " + Shell.quote(group.name()));
         }
-        facts.missingHooks().forEach(this::missingHook);
+        facts.missingHooks()
+                .ifPresentOrElse(
+                        missing -> missing.forEach(this::missingHook),
+                        () -> checks.add(new Check(
+                                "group",
+                                "cannot tell whether " + group.name() + " has its lifecycle hooks",
+                                Optional.of(
+                                        isMember()
+                                                ? "allow autoscaling:DescribeLifecycleHooks"
+                                                : "ask a member, or allow autoscaling:DescribeLifecycleHooks"),
+                                !isMember())));
         end("group", group.name() + " has its lifecycle hooks, and all the instances that it should have");
-        facts.denied()
-                .ifPresent(why ->
-                        fail("permissions", why, "allow it in the role of the instances; see scripts/iam-policy"));
-        end("permissions", "AWS allowed all tested calls");
+        if (isMember()) {
+            facts.denied()
+                    .ifPresent(why ->
+                            fail("permissions", why, "allow it in the role of the instances; see scripts/iam-policy"));
+            end("permissions", "AWS allowed all tested calls");
+        }
         if (group.clusterTag().isEmpty()) {
             fail(
                     "tag",
@@ -202,8 +270,25 @@ public final class Checkup {
                                     "no member of a cluster answers",
                                     "start etcd on the nodes that have its data. If there are none: etcd-aws snapshot restore latest"));
         }
+        reportVoters();
         end("cluster", "it has quorum");
         checkVersions();
+    }
+
+    /** Gives the verdict a reason and a fix, if no other check does. */
+    private void reportVoters() {
+        ClusterVerdict verdict = ClusterVerdict.of(seen);
+        boolean explained = !checks.stream().allMatch(Check::holds) || verdict.level() == ClusterVerdict.Level.DOWN;
+        if (verdict.fails() && !explained) {
+            fail(
+                    "cluster",
+                    "not all members are healthy voters",
+                    "wait while a node joins or leaves. To see the next step, run: etcd-aws plan");
+        } else if (verdict.level() == ClusterVerdict.Level.WARNING
+                && seen.group().desiredInstances() == 1) {
+            checks.add(Check.warning(
+                    "cluster", "the cluster stops if one instance fails", "give the group three instances"));
+        }
     }
 
     /** Whether both run, but cannot reach each other. */
@@ -225,7 +310,17 @@ public final class Checkup {
                         "etcd " + version
                                 + " can corrupt its data while it is defragmented, so etcd-aws does not defragment it",
                         "upgrade etcd to 3.4.38, 3.5.23, 3.6.5 or newer; see \"Upgrade etcd\" in docs/upgrades.md"));
+        if (versions.isEmpty()) {
+            unknownWithoutEtcd("versions");
+        }
         end("versions", "etcd " + String.join(", ", versions));
+    }
+
+    private void checkCertificates() {
+        facts.certificates()
+                .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
+                        .ifPresent(expires -> fail("certificates", expires.message(), expires.fix())));
+        end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
     }
 
     private void checkMachine() {
@@ -235,13 +330,16 @@ public final class Checkup {
                         "clock",
                         "this node's clock differs by " + Describe.duration(off.abs()) + " from another node's",
                         "start a time service on all nodes: systemctl enable --now chronyd"));
-        end(
-                "clock",
-                facts.clockOff().isPresent() ? "it agrees with another node's" : "no other node reported its time");
-        facts.certificates()
-                .forEach((file, expiry) -> Conditions.ofCertificates(file, expiry, facts.now())
-                        .ifPresent(expires -> fail("certificates", expires.message(), expires.fix())));
-        end("certificates", facts.certificates().isEmpty() ? "none are used" : "none expires soon");
+        if (facts.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
+            unknownWithoutEtcd("clock");
+        }
+        end("clock", facts.clockOff().isPresent() ? "it agrees with another node's" : "there is no other node");
+        if (facts.diskFree().isEmpty()) {
+            fail(
+                    "disk",
+                    "cannot tell how much of the disk is free",
+                    "run this as root, and set etcd.data-dir to the directory that etcd uses");
+        }
         if (facts.diskFree().orElse(1) < LEAST_DISK_FREE) {
             fail(
                     "disk",
@@ -256,6 +354,8 @@ public final class Checkup {
         }
         if (facts.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             fail("disk", "etcd does not report its write latency", "let this node read /metrics of its etcd");
+        } else if (facts.slowWrites().isEmpty()) {
+            unknownWithoutEtcd("disk");
         }
         end("disk", "it is fast enough and has space");
     }
@@ -281,20 +381,36 @@ public final class Checkup {
     }
 
     private void checkBackups() {
-        Backups backups = facts.backups();
+        Stored stored = facts.stored();
+        if (!stored.isKnownTo(role)) {
+            for (String name : List.of("snapshots", "changes", "restore drill")) {
+                checks.add(stored.problem()
+                        .map(
+                                why -> new Check(
+                                        name,
+                                        "cannot check the backup: " + why,
+                                        Optional.of(
+                                                "let this machine use the store; see docs/networks.md and etcd-aws iam-policy snapshots")))
+                        .orElseGet(() -> Check.warning(
+                                name,
+                                "this machine does not know where the backup is",
+                                "ask a member, or set ETCD_AWS_SNAPSHOT_LOCATION as on the members")));
+            }
+            return;
+        }
+        Backups backups = stored.backups();
         if (backups.newest().isEmpty() && backups.condition().isEmpty()) {
             fail("snapshots", "this cluster has no snapshot yet", "etcd-aws snapshot save");
         }
-        facts.earlier().ifPresent(earlier -> fail("snapshots", earlier.finding(), earlier.fix()));
+        stored.earlier().ifPresent(earlier -> fail("snapshots", earlier.finding(), earlier.fix()));
         end("snapshots", backups.newest().map(id -> "the newest is " + id).orElse(""));
         end(
                 "changes",
-                facts.recording()
+                stored.recording()
                         .map(RecordingHealth::summary)
                         .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
-        Instant drill = facts.lastDrill().orElse(null);
-        boolean recent = drill != null && drill.plus(MOST_WITHOUT_DRILL).isAfter(facts.now());
-        if (backups.newest().isPresent() && !recent) {
+        Instant drill = stored.lastDrill().orElse(null);
+        if (backups.newest().isPresent() && !wasDrilledWithin(MOST_WITHOUT_DRILL)) {
             String finding = drill == null
                     ? "no snapshot was ever restored in a drill"
                     : "no snapshot was restored in a drill since " + drill;
@@ -316,6 +432,9 @@ public final class Checkup {
                     "it has " + largest / 1_000_000 + " of at most "
                             + facts.quota().getAsLong() / 1_000_000 + " MB",
                     "etcd-aws defrag. If that is not enough, see \"The database is nearly full\" in docs/alerts.md");
+        }
+        if (seen.etcdVersions().isEmpty()) {
+            unknownWithoutEtcd("database");
         }
         end("database", "it has " + largest / 1_000_000 + " MB");
     }

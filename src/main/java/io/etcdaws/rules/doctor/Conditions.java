@@ -65,12 +65,19 @@ public final class Conditions {
         if (policy.role() == Role.MEMBER) {
             conditions.checkAsMember();
             SecondCluster.condition(observation, policy).ifPresent(conditions.conditions::add);
-            observation.pause().ifPresent(pause -> conditions.add(Kind.PAUSED, pause.describe(), Pause.TO_END));
             Rebuilding.condition(observation, policy).ifPresent(conditions.conditions::add);
         }
         return conditions.conditions.stream()
                 .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
                 .toList();
+    }
+
+    /** What the members report about the whole cluster, for a machine that is none of them. */
+    static List<Condition> fromOutside(Observation observation) {
+        Conditions conditions = new Conditions(observation);
+        conditions.checkSeveralClusters();
+        conditions.checkAsMember();
+        return conditions.conditions;
     }
 
     /** Warns if a file's first certificate expires within three weeks. Nodes renew theirs months before. */
@@ -86,6 +93,7 @@ public final class Conditions {
     }
 
     private void checkAsMember() {
+        observation.pause().ifPresent(pause -> add(Kind.PAUSED, pause.describe(), Pause.TO_END));
         checkFewZones();
         checkVoidBootstrap();
         checkTagRefused();

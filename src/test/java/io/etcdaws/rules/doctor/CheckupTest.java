@@ -62,30 +62,37 @@ class CheckupTest {
                         "c voter version 3.6.7, InService running zone=c");
     }
 
-    /** The failing checks, each with the first words of its fix. */
-    private List<String> failing(Scene scene) {
+    private List<Check> checks(Scene scene) {
         Facts facts = new Facts(
                 NOW,
                 denied,
-                missingHooks,
+                Optional.of(missingHooks).filter(any -> denied.isEmpty()),
                 Optional.of(clockOff),
                 Map.of(certificate, expiry),
                 OptionalDouble.of(diskFree),
                 slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites),
                 OptionalLong.of(quota),
                 connections,
-                Backups.after(
-                        NOW,
-                        Duration.ofMinutes(30),
-                        "s3://backups",
-                        newest.map(id -> new SnapshotPoint(id, id.at(), 1)),
-                        problem,
-                        failedDrill),
-                Optional.of(lastDrill),
-                earlier,
-                recording,
+                new Checkup.Stored(
+                        Backups.after(
+                                NOW,
+                                Duration.ofMinutes(30),
+                                "s3://backups",
+                                newest.map(id -> new SnapshotPoint(id, id.at(), 1)),
+                                Optional.empty(),
+                                failedDrill),
+                        Optional.of(lastDrill),
+                        earlier,
+                        recording,
+                        Optional.empty(),
+                        problem),
                 open);
-        return Checkup.of(scene.observation(), scene.policy(), facts).stream()
+        return Checkup.of(scene.observation(), scene.policy(), facts);
+    }
+
+    /** The failing checks, each with the first words of its fix. */
+    private List<String> failing(Scene scene) {
+        return checks(scene).stream()
                 .filter(check -> !check.holds())
                 .map(check -> check.name() + ": " + firstWords(check.fix().orElseThrow()))
                 .toList();
@@ -125,6 +132,31 @@ class CheckupTest {
     }
 
     @Test
+    void onlyChecksThatAllHoldMakeTheVerdictOk() {
+        ClusterVerdict ofMembers = ClusterVerdict.of(scene().observation());
+        assertEquals(ClusterVerdict.Level.UNCHECKED, ofMembers.level());
+        assertEquals(ClusterVerdict.Level.OK, ofMembers.after(checks(scene())).level());
+        assertEquals(
+                ClusterVerdict.Level.WARNING,
+                ofMembers
+                        .after(List.of(Check.warning("bucket", "no versions", "enable them")))
+                        .level());
+        open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
+        assertFails(scene(), "same data: rebuild it");
+        assertEquals(
+                ClusterVerdict.Level.PROBLEM, ofMembers.after(checks(scene())).level());
+    }
+
+    @Test
+    void aSingleVoterIsAWarning() {
+        Scene alone = Scene.running("a", "a leader version 3.6.7").data("member 1 of c1");
+        assertFails(alone);
+        assertEquals(
+                List.of("give the group three instances"),
+                checks(alone).stream().flatMap(it -> it.fix().stream()).toList());
+    }
+
+    @Test
     void findsNothingInAHealthyCluster() {
         assertEquals(List.of(), failing(scene()));
     }
@@ -153,7 +185,11 @@ class CheckupTest {
     @Test
     void advisesToKeepAClusterWhosePeerPortsAnswer() {
         assertEquals(
-                List.of("nodes: keep the cluster, and", "cluster: keep the cluster, and"),
+                List.of(
+                        "nodes: keep the cluster, and",
+                        "cluster: keep the cluster, and",
+                        "versions: correct the other problems",
+                        "database: correct the other problems"),
                 failing(scene().peers("a unreadable, b unreadable, c unreadable")).stream()
                         .distinct()
                         .toList());
@@ -194,7 +230,7 @@ class CheckupTest {
     @Test
     void findsWhatIsWrongWithTheMachine() {
         denied = Optional.of("RecordLifecycleActionHeartbeat was denied");
-        assertFails(scene(), "permissions: allow it in the");
+        assertFails(scene(), "group: allow autoscaling:DescribeLifecycleHooks", "permissions: allow it in the");
         denied = Optional.empty();
         missingHooks = Map.of(Transition.TERMINATING, "etcd-aws-terminate");
         assertFails(scene(), "group: if all nodes run");
@@ -271,6 +307,10 @@ class CheckupTest {
         newest = Optional.empty();
         assertFails(scene(), "snapshots: etcd-aws snapshot save");
         problem = Optional.of("denied");
-        assertFails(scene(), "snapshots: correct this, then run");
+        assertFails(
+                scene(),
+                "snapshots: let this machine use",
+                "changes: let this machine use",
+                "restore drill: let this machine use");
     }
 }

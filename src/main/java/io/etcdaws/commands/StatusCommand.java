@@ -1,0 +1,71 @@
+package io.etcdaws.commands;
+
+import io.etcdaws.assembly.BackupFacts;
+import io.etcdaws.assembly.Examiner;
+import io.etcdaws.cli.ClusterAccess;
+import io.etcdaws.cli.Option;
+import io.etcdaws.cli.Options;
+import io.etcdaws.cli.Query;
+import io.etcdaws.cli.Report;
+import io.etcdaws.cli.Session;
+import io.etcdaws.cli.Usage;
+import io.etcdaws.config.Settings;
+import io.etcdaws.etcd.CredentialsException;
+import io.etcdaws.model.Observation;
+import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.doctor.Checkup;
+import java.util.Optional;
+
+/** Shows the cluster on one screen. */
+final class StatusCommand implements Query {
+    private static final Option<String> GROUP = Option.of(
+            "--group",
+            "NAME",
+            StatusCommand::name,
+            "Show this auto scaling group, from any machine that reaches AWS and the members.");
+
+    @Override
+    public Usage usage() {
+        return Usage.of("status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
+                .withOptions(GROUP, Options.CONFIG, Options.TIMEOUT)
+                .withExample("status", "Show this node's cluster. The exit code is 0 only if all is well.")
+                .withExample(
+                        "status --group etcd",
+                        "The same from another machine, in the region of AWS_REGION or the AWS profile.");
+    }
+
+    private static String name(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("the name is empty");
+        }
+        return text;
+    }
+
+    @Override
+    public Report run(Session session) throws CommandFailed, CredentialsException {
+        Optional<String> group = session.invocation().value(GROUP);
+        Settings settings = session.settingsFor(group);
+        ClusterAccess cluster = session.cluster();
+        Observation seen = new Examiner(settings).addTo(observe(cluster, group.isPresent()), settings.policy());
+        Optional<PeriodicStatus> periodic = group.isPresent() ? Optional.empty() : PeriodicStatus.fetch(settings);
+        RecordingFacts recording = new RecordingFacts(settings, cluster, Optional.of(seen));
+        BackupFacts backup = new BackupFacts(settings, cluster::store, recording::briefly, false);
+        Checkup.Facts facts = cluster.checkupFacts().of(seen, backup, periodic.flatMap(PeriodicStatus::open));
+        return new StatusReport(seen, settings.policy(), facts).report();
+    }
+
+    private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {
+        try {
+            return cluster.glance(fromOutside);
+        } catch (CommandFailed e) {
+            boolean elsewhere = e.exitCode() == ExitCode.METADATA || (e.exitCode() == ExitCode.GROUP && !fromOutside);
+            throw elsewhere
+                    ? new CommandFailed(
+                            e.exitCode(),
+                            e.getMessage()
+                                    + ". On a machine outside the group, set AWS_REGION and run: etcd-aws status --group NAME")
+                    : e;
+        }
+    }
+}
