@@ -63,12 +63,16 @@ public record Assembly(
 
     /** For a run without jobs, metrics and status. */
     public static Assembly of(Settings settings, RoundListener rounds) {
+        return of(settings, rounds, new OpenConditions());
+    }
+
+    public static Assembly of(Settings settings, RoundListener rounds, OpenConditions conditions) {
         return new Assembly(
                 settings,
                 SystemMonotonicClock.start(),
                 system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
                 rounds,
-                new OpenConditions(),
+                conditions,
                 Optional.empty(),
                 () -> Agreement.UNKNOWN,
                 CallListener.NONE,

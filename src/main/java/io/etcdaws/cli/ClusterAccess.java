@@ -26,6 +26,7 @@ import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
@@ -67,16 +68,17 @@ public final class ClusterAccess implements AutoCloseable {
 
     /** Observes for one round. Changes nothing. */
     public Observation observe() throws CommandFailed {
-        return observeWith(Assembly::reconciler);
+        return observeWith(new OpenConditions(), Assembly::reconciler);
     }
 
-    /** The same, but a peer has only one probe timeout. From outside the group, it needs the metadata only if no region is set. */
+    /** The same, but it logs no conditions, and a peer has only one probe timeout. From outside the group, it needs the metadata only if no region is set. */
     public Observation glance(boolean fromOutside) throws CommandFailed {
         Optional<InstanceMetadata> machine = fromOutside ? OutsideMachine.of(settings.aws()) : Optional.empty();
-        return observeWith((assembly, outcome) -> assembly.reconciler(outcome, 1, machine));
+        return observeWith(OpenConditions.unlogged(), (assembly, outcome) -> assembly.reconciler(outcome, 1, machine));
     }
 
     private Observation observeWith(
+            OpenConditions conditions,
             BiFunction<Assembly, CompletableFuture<RunResult>, Behavior<Reconciler.Command>> behavior)
             throws CommandFailed {
         CompletableFuture<Observation> seen = new CompletableFuture<>();
@@ -92,7 +94,7 @@ public final class ClusterAccess implements AutoCloseable {
             }
         });
         // A plan that waits for time to pass would go on after its first round.
-        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete));
+        Assembly assembly = Assembly.of(settings, RoundListener.ofObservations(seen::complete), conditions);
         observations++;
         ActorRef<Reconciler.Command> reconciler =
                 system.systemActorOf(behavior.apply(assembly, outcome), "observation-" + observations, Props.empty());

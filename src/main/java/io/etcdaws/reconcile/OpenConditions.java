@@ -9,12 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /** The conditions that the rounds and the jobs have found. Logs the beginning and the end of each. Thread-safe. */
 public final class OpenConditions {
     static final String OF_ROUNDS = "rounds";
-
-    private static final Logger log = LoggerFactory.getLogger(OpenConditions.class);
 
     /** Their reason may differ in every attempt, which is no news. */
     private static final Set<Condition.Kind> REPEATED =
@@ -28,6 +27,21 @@ public final class OpenConditions {
     private final Map<String, List<Condition>> bySource = new LinkedHashMap<>(Map.of(OF_ROUNDS, List.of()));
     private final List<Listener> listeners = new ArrayList<>();
     private volatile List<Condition> all = List.of();
+
+    private final Logger log;
+
+    public OpenConditions() {
+        this(LoggerFactory.getLogger(OpenConditions.class));
+    }
+
+    private OpenConditions(Logger log) {
+        this.log = log;
+    }
+
+    /** For a command that prints them itself. */
+    public static OpenConditions unlogged() {
+        return new OpenConditions(NOPLogger.NOP_LOGGER);
+    }
 
     /** Those of the rounds come first. */
     public List<Condition> all() {
