@@ -34,6 +34,14 @@ record UndoReport(Difference difference, long present) {
         if (difference.writeCount() > 0) {
             lines.add("To undo this undo, run: " + difference.wayBack(present));
         }
+        if (difference.sameCount() == 0 && Stream.of(Treatment.values()).allMatch(it -> difference.count(it) == 0)) {
+            Difference.Request request = difference.request();
+            request.selection()
+                    .keyAsPrefix()
+                    .ifPresent(all ->
+                            lines.add("No key has exactly this name, then or now. For all that begin like it, run: "
+                                    + all.undoCommand(request.revision(), request.deletesNew()) + " --dry-run"));
+        }
         return Report.of(lines, json());
     }
 

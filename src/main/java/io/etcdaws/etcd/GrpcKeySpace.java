@@ -81,6 +81,15 @@ public final class GrpcKeySpace implements KeySpace {
         }
     }
 
+    @Override
+    public boolean hasAny(ByteString first, ByteString end) throws IOException {
+        ProtobufWriter request = new ProtobufWriter()
+                .bytes(Field.RANGE_REQUEST_KEY, first)
+                .bytes(Field.RANGE_REQUEST_RANGE_END, end)
+                .number(Field.RANGE_REQUEST_LIMIT, 1);
+        return range(request, answer -> readPage(answer, any -> {})).bytes() > 0;
+    }
+
     /** See {@link Refusals#needsTransaction}. The transaction has no condition, so it never takes the branch that deletes. */
     private <T> T range(ProtobufWriter request, Reading<T> reading) throws IOException {
         if (!readsThroughLog) {

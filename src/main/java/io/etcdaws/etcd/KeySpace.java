@@ -45,6 +45,9 @@ public interface KeySpace {
     /** Passes on the keys from the first one to before the end, in their order, as they were at a revision. */
     void read(ByteString first, ByteString end, long revision, Watch.Listener listener) throws IOException;
 
+    /** Whether a key exists now, from the first one to before the end. */
+    boolean hasAny(ByteString first, ByteString end) throws IOException;
+
     /** Passes on the changes of all keys in these revisions. Fails with {@link Watch.Compacted} if the first one is gone. */
     void readChanges(long first, long last, Watch.Listener listener) throws IOException;
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.pekko.util.ByteString;
 
 /** Lists the changes of the selected keys: those that are recorded, with their times, and then the later ones from etcd itself. */
 public final class History {
@@ -42,9 +43,13 @@ public final class History {
     private final boolean showsValues;
     private final Listener listener;
     private final Summary summary;
+    private final Optional<Selection> asPrefix;
+    private boolean foundAny;
+    private boolean foundLongerKey;
 
     public History(Selection selection, boolean showsValues, Listener listener) {
         this.selection = selection;
+        this.asPrefix = selection.keyAsPrefix();
         this.showsValues = showsValues;
         this.listener = listener;
         this.summary = new Summary(listener::changed);
@@ -71,6 +76,16 @@ public final class History {
             note("no running cluster was read, so only recorded changes are listed");
         }
         summary.flush();
+        if (!foundAny && asPrefix.isPresent() && (foundLongerKey || (etcd.isPresent() && hasLongerKey(etcd.get())))) {
+            note("other keys begin like this one. For their changes, use --prefix "
+                    + selection.key().orElseThrow().quoted());
+        }
+    }
+
+    private boolean hasLongerKey(KeySpace etcd) throws IOException {
+        Key afterOwn = selection.ranges().get(0).end();
+        Key end = asPrefix.orElseThrow().ranges().get(0).end();
+        return etcd.hasAny(ByteString.fromArray(afterOwn.toBytes()), ByteString.fromArray(end.toBytes()));
     }
 
     /** Returns the last recorded revision. */
@@ -150,8 +165,11 @@ public final class History {
     private void add(KeyChange change, Optional<Instant> at) {
         Key key = Key.of(change.key().toArrayUnsafe());
         if (!selection.contains(key)) {
+            foundLongerKey = foundLongerKey
+                    || (!foundAny && asPrefix.filter(it -> it.contains(key)).isPresent());
             return;
         }
+        foundAny = true;
         if (change.isDeletion()) {
             summary.add(HistoryEntry.ofDeletion(change.revision(), at, key));
         } else {

@@ -105,6 +105,9 @@ class UndoIT extends WholeProgramTest {
         assertSays(undone, "and the recorded changes", "Bring back 202 keys", "Put back 202 keys.");
         assertEquals(good, etcdctl(node, "get --prefix /app/"));
         assertEquals("after\n", etcdctl(node, "get --print-value-only /application"));
+        assertSays(run(node, "history /applic --since now").succeeded(), "use --prefix /applic");
+        assertFalse(run(node, "history /none").succeeded().contains("--prefix"));
+        assertSays(run(node, "undo /app/ --revision 3 --dry-run").succeeded(), "undo --prefix /app/ --revision 3");
         assertSays(
                 run(node, "undo /app/color --prefix /app/old --revision 3 --values --dry-run")
                         .succeeded(),

@@ -5,6 +5,7 @@ import io.etcdaws.etcd.KeyChange;
 import io.etcdaws.etcd.KeySpace;
 import io.etcdaws.etcd.Watch;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,5 +55,12 @@ final class KeysCopy implements KeySpace {
                         it -> it.key().utf8String(),
                         it -> it.value().map(ByteString::utf8String).orElse(""))));
         return new Written(keys.revision(), Collections.nCopies(writes.size(), true));
+    }
+
+    @Override
+    public boolean hasAny(ByteString first, ByteString end) throws IOException {
+        List<KeyChange> found = new ArrayList<>();
+        read(first, end, NOW, found::add);
+        return !found.isEmpty();
     }
 }

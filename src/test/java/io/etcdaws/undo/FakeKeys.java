@@ -117,4 +117,11 @@ final class FakeKeys implements KeySpace {
         }
         return new Written(revision, done);
     }
+
+    @Override
+    public boolean hasAny(ByteString first, ByteString end) throws IOException {
+        List<KeyChange> found = new ArrayList<>();
+        read(first, end, NOW, found::add);
+        return !found.isEmpty();
+    }
 }

@@ -11,6 +11,8 @@ import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.rules.undo.HistoryEntry;
+import io.etcdaws.rules.undo.Key;
+import io.etcdaws.rules.undo.Selection;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
@@ -29,6 +31,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Revision N is made N minutes after the start. The files are those of an earlier version. */
 class RecordedTimesTest {
@@ -98,6 +102,10 @@ class RecordedTimesTest {
     }
 
     private String history(long since) throws IOException {
+        return history(FakeKeys.prefix("/a/"), since);
+    }
+
+    private String history(Selection selection, long since) throws IOException {
         StringJoiner told = new StringJoiner(" ");
         History.Listener listener = new History.Listener() {
             @Override
@@ -111,8 +119,7 @@ class RecordedTimesTest {
                 told.add("(" + text.replace("file://" + store, "").replaceAll("/\\S+", "FILE") + ")");
             }
         };
-        new History(FakeKeys.prefix("/a/"), false, listener)
-                .list(Optional.of(backup), Optional.of(etcd), timeOf(since), scratch);
+        new History(selection, false, listener).list(Optional.of(backup), Optional.of(etcd), timeOf(since), scratch);
         return told.toString();
     }
 
@@ -248,5 +255,18 @@ class RecordedTimesTest {
         assertEquals(
                 "(changes after revision 10, the last that is proven to be before 2026-01-01T00:11:00Z; --since goes further back) 11? 12?",
                 history(11));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/a/, true", "/gone/, true", "/a/2, false", "/b/, false", "/both, false"})
+    void suggestsAPrefixIfOnlyLongerKeysExistOrHaveChanged(String key, boolean suggested) throws IOException {
+        etcd.put("/other", "");
+        etcd.compacted = etcd.revision();
+        Stream.of("/gone/a", "/both", "/both/a").forEach(it -> etcd.put(it, ""));
+        etcd.delete("/gone/a");
+
+        String told = history(new Selection(Optional.of(Key.parse(key)), List.of(), List.of()), 0);
+
+        assertEquals(suggested, told.contains("use --prefix"), told);
     }
 }

@@ -40,6 +40,12 @@ public record Selection(Optional<Key> key, List<Prefix> prefixes, List<Prefix> e
                 .toList();
     }
 
+    /** What may have been meant, if only a key is named. */
+    public Optional<Selection> keyAsPrefix() {
+        return key.filter(any -> prefixes.isEmpty())
+                .map(it -> new Selection(Optional.empty(), List.of(Prefix.parse(it.toString())), List.of()));
+    }
+
     private static Key endOf(Key prefix) {
         String bytes = prefix.bytes();
         for (int last = bytes.length() - 1; last >= 0; last--) {

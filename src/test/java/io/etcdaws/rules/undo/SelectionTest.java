@@ -31,7 +31,7 @@ class SelectionTest {
             random.nextBytes(bytes);
             Key key = Key.of(bytes);
 
-            assertTrue(key.toString().matches("[ -~&&[^-*']][ -~&&[^*']]*"), key::toString);
+            assertTrue(key.toString().matches("(?!-)( |[^*'\\p{C}\\p{Z}])+"), key::toString);
             assertEquals(List.of(key.toString()), ShellWords.split(key.quoted()));
             assertEquals(key, Key.parse(key.toString()));
             assertEquals(List.of(key), Prefix.parse(key.toString()).parts());
@@ -40,7 +40,7 @@ class SelectionTest {
 
     @Test
     void typedTextIsUtf8() {
-        assertEquals("gr\\xc3\\xb6\\x5c$1", Key.parse("gr\u00f6\\\\$1").toString());
+        assertEquals("gr\u00f6\\x5c$1", Key.parse("gr\u00f6\\\\$1").toString());
     }
 
     @ParameterizedTest
@@ -110,5 +110,41 @@ class SelectionTest {
         assertEquals(
                 "etcd-aws undo '\\x2dk' --prefix '/r/*/$x/' --except /r/pods/ --revision 7 --delete-new",
                 selection.undoCommand(7, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/cfg/K\u00e4se",
+                "/\u8a2d\u5b9a",
+                "/\u043a\u043b\u044e\u0447",
+                "/\u0939\u093f\u0902",
+                "5\u20ac",
+                "\ud83e\uddc0"
+            })
+    void printableUtf8IsShownAsItIs(String text) {
+        assertEquals(text, Key.parse(text).toString());
+        assertEquals(text, Escapes.ofValue(Key.parse(text).toBytes()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a control, \\xc2\\x9b",
+        "a change of direction, \\xe2\\x80\\xae",
+        "a zero-width space, \\xe2\\x80\\x8b",
+        "a no-break space, \\xc2\\xa0",
+        "a line separator, \\xe2\\x80\\xa8",
+        "a filler, \\xe3\\x85\\xa4",
+        "a separate accent, a\\xcc\\x88",
+        "a false slash, \\xe2\\x88\\x95",
+        "Cyrillic among Latin, p\\xd0\\xb0y",
+        "the replacement character, \\xef\\xbf\\xbd",
+        "an overlong slash, \\xc0\\xaf",
+        "a surrogate, \\xed\\xa0\\x80",
+        "half a character, \\xe2\\x82",
+        "Latin-1, K\\xe4se"
+    })
+    void whatCanControlOrDeceiveStaysEscaped(String kind, String text) {
+        assertEquals(text, Key.parse(text).toString(), kind);
     }
 }
