@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,10 +33,15 @@ public final class CommandLineParser {
         this.commands = commands;
         this.command = commands.root();
         String previous = "";
+        boolean wantsHelp = false;
         for (String word : words) {
             boolean mayBeCommand = !word.startsWith("-") && !WITH_VALUE.contains(previous);
             Command child = mayBeCommand ? commands.below(command).get(word) : null;
-            if (child == null) {
+            if (mayBeCommand
+                    && word.equals(Help.WORD)
+                    && (command.usage().name().isEmpty() || command instanceof CommandGroup)) {
+                wantsHelp = true;
+            } else if (child == null) {
                 arguments.add(word);
             } else {
                 command = child;
@@ -44,6 +50,10 @@ public final class CommandLineParser {
                 }
             }
             previous = word;
+        }
+        if (wantsHelp) {
+            arguments.removeAll(namesOf(Options.HELP));
+            arguments.add(0, Options.HELP.name());
         }
     }
 
@@ -148,7 +158,19 @@ public final class CommandLineParser {
         Set<String> children = commands.below(command).keySet();
         return children.isEmpty()
                 ? "unexpected argument '" + word + "'"
-                : "unknown command '" + word + "'" + Suggestion.clause(word, children);
+                : "unknown command '" + word + "'" + suggestion(word, children);
+    }
+
+    /** People also leave out the first word of a command, or the dashes of an option. */
+    private String suggestion(String word, Set<String> children) {
+        return Stream.concat(
+                        commands.all().stream().map(it -> it.usage().name()).filter(it -> it.endsWith(" " + word)),
+                        CommandTree.optionsOf(command).stream()
+                                .map(Option::name)
+                                .filter(("--" + word)::equals))
+                .findFirst()
+                .map(it -> "; did you mean " + it + "?")
+                .orElseGet(() -> Suggestion.clause(word, children));
     }
 
     private static String firstLine(String text) {

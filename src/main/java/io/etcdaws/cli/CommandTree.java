@@ -11,19 +11,23 @@ import java.util.stream.Stream;
  * All commands.
  *
  * @param root runs if the command line names no command
- * @param named only created if they are needed, so that the root starts fast
+ * @param topics only created if they are needed, so that the root starts fast
  */
-public record CommandTree(Command root, Supplier<List<Command>> named) {
+public record CommandTree(Command root, Supplier<List<Topic>> topics) {
+    /** Commands that the help lists under one heading. */
+    public record Topic(String heading, List<Command> commands) {}
+
     /** The root first. */
     public List<Command> all() {
-        return Stream.concat(Stream.of(root), named.get().stream()).toList();
+        return Stream.concat(Stream.of(root), topics.get().stream().flatMap(it -> it.commands().stream()))
+                .toList();
     }
 
     /** The commands whose name has one more word, by that word. */
     public Map<String, Command> below(Command parent) {
         String prefix = parent.usage().fullName() + " ";
         Map<String, Command> children = new LinkedHashMap<>();
-        for (Command command : named.get()) {
+        for (Command command : all()) {
             String name = command.usage().fullName();
             if (name.startsWith(prefix) && name.indexOf(' ', prefix.length()) < 0) {
                 children.put(name.substring(prefix.length()), command);

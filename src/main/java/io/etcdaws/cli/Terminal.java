@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The standard streams of a command. With JSON output, only the result goes to standard output. */
-public record Terminal(InputStream input, PrintStream results, PrintStream errors) {
+public record Terminal(InputStream input, PrintStream results, PrintStream errors, boolean isInteractive) {
     /** UTF-8 whatever the locale is, because the units of systemd and cloud-init have none. */
     public static Terminal ofProcess() {
-        return new Terminal(System.in, inUtf8(FileDescriptor.out), inUtf8(FileDescriptor.err));
+        return new Terminal(System.in, inUtf8(FileDescriptor.out), inUtf8(FileDescriptor.err), isWatched());
     }
 
     private static PrintStream inUtf8(FileDescriptor stream) {
@@ -23,7 +23,7 @@ public record Terminal(InputStream input, PrintStream results, PrintStream error
     }
 
     /** Whether a person watches. From Java 22 to 24, Java claims a console also for pipes, so the file itself is examined. */
-    public boolean isInteractive() {
+    private static boolean isWatched() {
         try {
             return Path.of("/proc/self/fd/2").toRealPath().toString().matches("/dev/(pts/|tty).*");
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.etcdaws.commands;
 import io.etcdaws.cli.Command;
 import io.etcdaws.cli.CommandGroup;
 import io.etcdaws.cli.CommandTree;
+import io.etcdaws.cli.CommandTree.Topic;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Usage;
 import io.etcdaws.commands.certificates.CertificateCommands;
@@ -12,23 +13,37 @@ import java.util.stream.Stream;
 
 /** All commands, in the order of the help. */
 public final class Commands {
-    public static final CommandTree ALL = new CommandTree(new RunCommand(), Commands::named);
+    public static final CommandTree ALL = new CommandTree(new RunCommand(), Commands::topics);
 
     private Commands() {}
 
-    private static List<Command> named() {
-        return Stream.of(forTheCluster(), CertificateCommands.all(), others())
-                .flatMap(List::stream)
-                .toList();
+    private static List<Topic> topics() {
+        return List.of(
+                new Topic(
+                        "Look",
+                        List.of(
+                                new StatusCommand(),
+                                new DoctorCommand(),
+                                new PlanCommand(),
+                                new HistoryCommand(),
+                                new EndpointsCommand(),
+                                new DataIdCommand())),
+                new Topic("Back up and restore", forBackups()),
+                new Topic("Maintain", forMaintenance()),
+                new Topic(
+                        "Install",
+                        List.of(
+                                new SetupCommand(LocalHost::open),
+                                new ForInstallCommand(LocalHost::open),
+                                new IamPolicyCommand(),
+                                new SandboxCommand(),
+                                new ManualCommand(),
+                                new CompletionCommand())),
+                new Topic("Used by units", List.of(new MetricsCommand(), new AuditCommand())));
     }
 
-    private static List<Command> forTheCluster() {
+    private static List<Command> forBackups() {
         return List.of(
-                new SetupCommand(LocalHost::open),
-                new ForInstallCommand(LocalHost::open),
-                new StatusCommand(),
-                new PlanCommand(),
-                new DoctorCommand(),
                 new CommandGroup(Usage.of("snapshot", "Save and restore snapshots of etcd's data.")
                         .ignoring(
                                 Options.ONCE,
@@ -43,23 +58,14 @@ public final class Commands {
                 new PruneCommand(),
                 new RestoreCommand(),
                 new ExportCommand(),
-                new HistoryCommand(),
-                new UndoCommand(),
-                new DefragCommand(),
-                new RestartEtcdCommand(),
-                new PauseCommand(),
-                new ResumeCommand());
+                new UndoCommand());
     }
 
-    private static List<Command> others() {
-        return List.of(
-                new DataIdCommand(),
-                new EndpointsCommand(),
-                new IamPolicyCommand(),
-                new MetricsCommand(),
-                new AuditCommand(),
-                new SandboxCommand(),
-                new ManualCommand(),
-                new CompletionCommand());
+    private static List<Command> forMaintenance() {
+        return Stream.<Command>concat(
+                        Stream.of(
+                                new PauseCommand(), new ResumeCommand(), new DefragCommand(), new RestartEtcdCommand()),
+                        CertificateCommands.all().stream())
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.etcdaws.commands;
 
 import io.etcdaws.cli.Command;
 import io.etcdaws.cli.CommandTree;
+import io.etcdaws.cli.Help;
 import io.etcdaws.cli.Query;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
@@ -36,6 +37,9 @@ final class CompletionCommand implements Query {
         for (Command command : session.commands().all()) {
             List<String> words =
                     new ArrayList<>(session.commands().below(command).keySet());
+            if (command.usage().name().isEmpty()) {
+                words.add(Help.WORD);
+            }
             CommandTree.optionsOf(command).forEach(option -> words.add(option.name()));
             script.append("    [\"" + command.usage().fullName() + "\"]=\"" + String.join(" ", words) + "\"\n");
         }

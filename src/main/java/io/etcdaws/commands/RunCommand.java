@@ -31,7 +31,7 @@ final class RunCommand implements Command {
     public Usage usage() {
         return Usage.of("", "Runs an etcd cluster on an AWS auto scaling group.")
                 .withDetails(
-                        "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM.",
+                        "Without a command or --once, etcd-aws runs in periodic mode until SIGTERM. etcd-aws help COMMAND explains a command.",
                         "Exit codes: 0 success, 1 bug, 2 configuration, 3 instance metadata, 4 group, 5 AWS, 6 timed out,"
                                 + " 7 refused, 8 a file cannot be read or written, 9 etcd refused, 10 status or doctor found a problem.")
                 .withOptions(
@@ -85,6 +85,12 @@ final class RunCommand implements Command {
     private static Report runPeriodically(Session session) throws Exception {
         if (session.invocation().has(Options.TIMEOUT)) {
             throw new Misuse("--timeout requires --once or plan");
+        }
+        if (session.terminal().isInteractive()) {
+            session.terminal()
+                    .errors()
+                    .println(
+                            "etcd-aws: starting periodic mode, which runs until Ctrl-C. To see the cluster, run etcd-aws status; for all commands, etcd-aws help");
         }
         Overrides overrides = overrides(Mode.PERIODIC, session.invocation());
         Settings settings = load(overrides, session);

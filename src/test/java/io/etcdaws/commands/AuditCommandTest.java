@@ -8,7 +8,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.etcdaws.cli.CommandTree;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AuditCommandTest {
     private static final String FIRST = "audit {\"why\":\"it \\\\ ended\",\"members\":[\"ü\"]}";
 
-    private final CommandLines commandLines =
-            new CommandLines(new CommandTree(new RunCommand(), () -> List.of(new AuditCommand(Duration.ofMillis(10)))));
+    private final CommandLines commandLines = new CommandLines(() -> List.of(new AuditCommand(Duration.ofMillis(10))));
     private final FakeCloudWatch aws = new FakeCloudWatch(commandLines);
 
     @TempDir

@@ -116,6 +116,7 @@ final class CommandLineTest {
     void everyCommandHasItsOwnHelpAndExamplesThatItAccepts(String name) {
         Command command = CommandLines.parse(name).command();
         String help = shown(name + " --help");
+        assertEquals(help, shown("help " + name));
 
         assertTrue(help.startsWith("Usage: " + command.usage().fullName() + " [OPTIONS]"), help);
         assertTrue(command instanceof CommandGroup || help.contains("\nExamples:\n"), help);
@@ -158,6 +159,25 @@ final class CommandLineTest {
     }
 
     @Test
+    void theHelpGroupsTheCommands() {
+        assertEquals(
+                List.of(
+                        "Look:",
+                        "Back up and restore:",
+                        "Maintain:",
+                        "Install:",
+                        "Used by units:",
+                        "Options:",
+                        "Examples:"),
+                shown("help")
+                        .lines()
+                        .filter(line -> line.matches("[A-Z][a-z ]+:"))
+                        .toList());
+        assertEquals(shown("snapshot --help"), shown("snapshot help"));
+        assertEquals(Optional.of("help"), CommandLines.parse("history help").argument());
+    }
+
+    @Test
     void keepsTheOrderOfOptionsThatRepeat() throws Misuse {
         Option<String> set = Option.text("--set", "PAIR", "").repeatable();
         Option<Boolean> again = Option.flag("--again", "").repeatable();
@@ -174,7 +194,7 @@ final class CommandLineTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "-h", "--once --help"})
+    @ValueSource(strings = {"--help", "-h", "--once --help", "help", "help help", "help -h", "--once help"})
     void showsHelp(String line) {
         String text = shown(line);
 

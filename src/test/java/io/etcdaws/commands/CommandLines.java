@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.Strictness;
+import io.etcdaws.cli.Command;
 import io.etcdaws.cli.CommandLineParser;
 import io.etcdaws.cli.CommandRunner;
 import io.etcdaws.cli.CommandTree;
@@ -17,11 +18,14 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Runs command lines in this process, and keeps what they print. */
 public final class CommandLines {
     public final Map<String, String> environment = new HashMap<>();
+    public boolean interactive;
 
     private final CommandTree commands;
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
@@ -29,6 +33,10 @@ public final class CommandLines {
 
     public CommandLines() {
         this(Commands.ALL);
+    }
+
+    public CommandLines(Supplier<List<Command>> named) {
+        this(new CommandTree(Commands.ALL.root(), () -> List.of(new CommandTree.Topic("Commands", named.get()))));
     }
 
     public CommandLines(CommandTree commands) {
@@ -50,7 +58,8 @@ public final class CommandLines {
         Terminal terminal = new Terminal(
                 InputStream.nullInputStream(),
                 new PrintStream(results, true, StandardCharsets.UTF_8),
-                new PrintStream(errors, true, StandardCharsets.UTF_8));
+                new PrintStream(errors, true, StandardCharsets.UTF_8),
+                interactive);
         return new CommandRunner(commands, environment, terminal).run(words(line));
     }
 

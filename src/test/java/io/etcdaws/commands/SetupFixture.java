@@ -3,7 +3,6 @@ package io.etcdaws.commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.cli.CommandTree;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,8 +20,7 @@ final class SetupFixture {
     SetupFixture(Path directory) throws IOException {
         FakeHost fake = new FakeHost(directory);
         host = fake;
-        lines = new CommandLines(
-                new CommandTree(new RunCommand(), () -> List.of(new SetupCommand(fake), new ForInstallCommand(fake))));
+        lines = new CommandLines(() -> List.of(new SetupCommand(fake), new ForInstallCommand(fake)));
     }
 
     /** Returns what it has said, and forgets the calls of earlier runs. */

@@ -116,6 +116,7 @@ final class LauncherTest {
                 refused);
         assertEquals(0, launch("A='open", "defrag --help").code());
         assertEquals(0, launch("A='open", "--version").code());
+        assertEquals(0, launch("A='open", "help snapshot").code());
     }
 
     @Test

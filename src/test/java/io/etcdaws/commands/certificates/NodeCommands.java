@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
-import io.etcdaws.cli.CommandTree;
 import io.etcdaws.commands.CommandLines;
-import io.etcdaws.commands.Commands;
 import io.etcdaws.node.StoredOptions;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.certificates.TlsSite;
@@ -24,10 +22,8 @@ public final class NodeCommands {
 
     public NodeCommands(Path root) {
         node = new TestNode(root);
-        lines = new CommandLines(new CommandTree(
-                Commands.ALL.root(),
-                () -> CertificateCommands.at(session -> new TlsSite(
-                        node.machine, CertificateCommands.downloads(node.machine, session), node.clock, etcd))));
+        lines = new CommandLines(() -> CertificateCommands.at(session ->
+                new TlsSite(node.machine, CertificateCommands.downloads(node.machine, session), node.clock, etcd)));
     }
 
     /** As if setup had got these options. */
