@@ -69,11 +69,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         if (invocation.has(Options.VERSION)) {
             return Report.of("etcd-aws " + Version.read(), Map.of("version", Version.read()));
         }
-        for (String option : invocation.ignored()) {
-            terminal.errors()
-                    .println("etcd-aws: " + option + " has no effect on "
-                            + command.usage().fullName());
-        }
+        invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (Session session = new Session(invocation, commands, environment, terminal)) {
             return command.run(session);
         } catch (CommandFailed e) {

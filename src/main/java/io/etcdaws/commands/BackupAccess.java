@@ -22,7 +22,7 @@ record BackupAccess(Session session) {
             "--from",
             "URL",
             BackupAccess::url,
-            "Read the backup at s3://bucket/prefix/GROUP or file:///directory/GROUP, on any machine and without a cluster.");
+            "Read the backup at s3://bucket/prefix/GROUP or /directory/GROUP, on any machine and without a cluster.");
 
     static final Option<TypedTime> AS_OF = Option.of(
             "--as-of",
@@ -35,6 +35,7 @@ record BackupAccess(Session session) {
 
     private static URI url(String text) {
         return SnapshotLocations.parse(text)
+                .or(() -> SnapshotLocations.parseArgument(text))
                 .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not " + SnapshotLocations.ALLOWED));
     }
 

@@ -8,7 +8,6 @@ import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.config.TypedTime;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.files.FileErrors;
-import io.etcdaws.model.Shell;
 import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
@@ -31,8 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -149,7 +146,9 @@ record EarlierBackup(Session session) {
                     versions.isEmpty() ? Optional.empty() : new LostFiles(group, versions.get()).since();
             if (since.isPresent()) {
                 return Optional.of("Files of " + group + " were deleted or overwritten from " + since.get()
-                        + " on. To read the backup as it was before, run: " + command() + " --as-of " + since.get());
+                        + " on. To read the backup as it was before, run: "
+                        + session.invocation().repeatedWith(session.invocation().arguments()) + " --as-of "
+                        + since.get());
             }
         }
         return Optional.empty();
@@ -165,7 +164,7 @@ record EarlierBackup(Session session) {
                 .or(() -> invocation
                         .argument()
                         .filter(any -> invocation.command().usage().options().contains(SourceOptions.AT))
-                        .flatMap(SnapshotLocations::parse));
+                        .flatMap(SnapshotLocations::parseArgument));
         if (url.isEmpty()) {
             return cluster
                     .lastSeen()
@@ -186,17 +185,5 @@ record EarlierBackup(Session session) {
                     .forEach(it -> groups.add(new StoredGroup(location, it.name())));
         }
         return groups;
-    }
-
-    /** Without --yes, so that the operator sees the new plan. */
-    private String command() {
-        Invocation invocation = session.invocation();
-        Stream<String> options = invocation.given().stream()
-                .filter(it -> !it.name().equals("--yes"))
-                .flatMap(it -> it.value().isEmpty() ? Stream.of(it.name()) : Stream.of(it.name(), it.value()));
-        return invocation.command().usage().fullName()
-                + Stream.concat(invocation.arguments().stream(), options)
-                        .map(it -> " " + Shell.quote(it))
-                        .collect(Collectors.joining());
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class EndpointsCommand implements Change<EndpointsCommand.Plan> {
     private static final Option<String> SCHEME = Option.of(
                     "--scheme",
                     "SCHEME",
-                    matching("(https?)?", "http or https"),
+                    matching("(?i)(https?)?", "http or https").andThen(it -> it.toLowerCase(Locale.ROOT)),
                     "The client scheme, http or https (default: that of the peers file; http for a group).")
             .repeatable();
     private static final Option<String> PORT = Option.of(

@@ -29,8 +29,8 @@ final class HistoryCommand implements Query {
     private static final Option<TypedTime> SINCE = Option.of(
             "--since",
             "TIME",
-            TypedTime::parse,
-            "Begin at this time, such as 2026-12-17T12:00:00Z or '5 hours ago'. Default: an hour ago.");
+            TypedTime::parseStart,
+            "Begin at this time, such as 2026-12-17T12:00:00Z or 5h. Default: 1h.");
 
     @Override
     public Usage usage() {

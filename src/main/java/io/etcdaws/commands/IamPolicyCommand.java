@@ -9,6 +9,7 @@ import io.etcdaws.cli.Query;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.rules.iam.Permissions;
 import io.etcdaws.rules.iam.Statement;
 import java.util.ArrayList;
@@ -35,7 +36,8 @@ final class IamPolicyCommand implements Query {
     private static final Option<String> PARTITION = Option.text(
                     "--partition", "NAME", "The partition in the ARNs (default: aws).")
             .repeatable();
-    private static final Option<String> BUCKET = Option.text("--bucket", "BUCKET[/PREFIX]", "Where the snapshots are.")
+    private static final Option<String> BUCKET = Option.of(
+                    "--bucket", "BUCKET[/PREFIX]", IamPolicyCommand::parseBucket, "Where the snapshots are.")
             .repeatable();
     private static final Option<String> KMS_KEY = Option.of(
                     "--kms-key",
@@ -50,6 +52,18 @@ final class IamPolicyCommand implements Query {
             case "hooks" -> text;
             default -> throw new IllegalArgumentException("must be tag or hooks, not '" + text + "'");
         };
+    }
+
+    /** A name may have wildcards and the variables of a template, which no location has. */
+    private static String parseBucket(String text) {
+        String name = SnapshotLocations.parse(text)
+                .filter(it -> it.getScheme().equals("s3"))
+                .map(it -> it.getAuthority() + it.getPath())
+                .orElse(text.replaceFirst("(?i)^s3://", ""));
+        if (name.startsWith("/") || SnapshotLocations.isUrl(name)) {
+            throw new IllegalArgumentException("must be BUCKET/PREFIX or s3://BUCKET/PREFIX, not '" + text + "'");
+        }
+        return name;
     }
 
     /** IAM ignores an alias or a bare id as the resource. */

@@ -6,11 +6,14 @@ import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.config.ConfigurationException;
+import io.etcdaws.config.Settings.ChangesPart;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.snapshot.Pruning;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,9 +42,13 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
 
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException {
+        Duration retention = session.settings()
+                .changes()
+                .retention()
+                .orElseThrow(() -> new ConfigurationException(ChangesPart.NO_PRUNING));
         ClusterAccess cluster = session.cluster();
         Snapshots snapshots = cluster.snapshots(cluster.snapshotLocation(), cluster.observe());
-        Pruning pruning = new Pruning(snapshots, session.settings().changes().retention(), snapshots.now());
+        Pruning pruning = new Pruning(snapshots, retention, snapshots.now());
         return new Plan(pruning, pruning.unneededChanges());
     }
 

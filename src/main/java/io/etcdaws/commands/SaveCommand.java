@@ -63,7 +63,7 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
     @Override
     public Plan plan(Session session) throws CommandFailed, IOException, Misuse, CredentialsException {
         Optional<String> target = session.invocation().argument();
-        Optional<URI> location = target.flatMap(SnapshotLocations::parse);
+        Optional<URI> location = target.flatMap(SnapshotLocations::parseArgument);
         Optional<String> file = target.filter(text -> location.isEmpty());
         if (file.filter(text -> text.isBlank() || text.equals("-") || SnapshotLocations.isUrl(text))
                 .isPresent()) {

@@ -3,8 +3,10 @@ package io.etcdaws.commands;
 import io.etcdaws.cli.Invocation;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
+import io.etcdaws.config.Durations;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The options of {@code setup}. {@link io.etcdaws.rules.setup.SetupOptions} gives them their meaning. */
@@ -107,8 +109,18 @@ final class SetupArguments {
             Stream.concat(ALL.stream(), REFUSED.stream())
                     .filter(option -> option.name().equals(given.name()))
                     .forEach(option ->
-                            words.add(option.isFlag() ? List.of(given.name()) : List.of(given.name(), given.value())));
+                            words.add(option.isFlag() ? List.of(given.name()) : List.of(given.name(), valueOf(given))));
         }
         return words;
+    }
+
+    /** The limit is passed on to timeout(1), which reads only one unit. Wrong text stays, for the report of the mistakes. */
+    private static String valueOf(Invocation.Given given) {
+        return Optional.of(given.value())
+                .filter(any -> given.name().equals("--restart-etcd"))
+                .flatMap(Durations::parse)
+                .filter(limit -> limit.toNanosPart() == 0)
+                .map(limit -> limit.toSecondsPart() == 0 ? limit.toMinutes() + "m" : limit.toSeconds() + "s")
+                .orElse(given.value());
     }
 }

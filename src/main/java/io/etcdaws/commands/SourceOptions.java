@@ -14,6 +14,8 @@ import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.Moment;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** How {@code restore} and {@code export} name their data. */
@@ -38,15 +40,18 @@ final class SourceOptions {
         String source = invocation
                 .argument()
                 .orElseThrow(() -> new Misuse("name the data to restore: latest, a snapshot's id, a file, or -"));
-        Optional<URI> location = SnapshotLocations.parse(source);
+        Optional<URI> location = SnapshotLocations.parseArgument(source);
         if (location.isEmpty() && SnapshotLocations.isUrl(source)) {
             throw new Misuse("cannot restore from '" + source
                     + "', which is neither s3://bucket/path nor file:///path. Download the file first");
         }
         Moment until = moment(invocation);
         if (!until.isLatest() && !source.equals(Restore.Request.LATEST) && location.isEmpty()) {
+            List<String> arguments = new ArrayList<>(invocation.arguments());
+            arguments.set(0, Restore.Request.LATEST);
             throw new Misuse((invocation.has(AT) ? "--at" : "--revision") + " only works with latest, because '"
-                    + source + "' already names the data");
+                    + source + "' already names the data. For this group's data at that moment, run: "
+                    + invocation.repeatedWith(arguments));
         }
         return new Restore.Request(
                 source,

@@ -13,16 +13,19 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
 import io.etcdaws.files.LimitedFile;
+import io.etcdaws.files.TextFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.MalformedURLException;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the file of {@code --config} within the limits in docs/limits.md. It measures each include before the library reads it. */
@@ -34,13 +37,38 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
     private static final List<String> ENDINGS = List.of(".conf", ".json", ".properties");
 
     private final Path file;
+    private final boolean converts;
     private final List<String> warnings = new ArrayList<>();
     private @Nullable ConfigIncluder library;
     private int includes;
     private long bytes;
 
-    ConfigurationFile(Path file) {
+    private boolean wasConverted;
+
+    /** The converted file that is being parsed. The library has only its text, and cannot find what it includes. */
+    private @Nullable Path including;
+
+    private ConfigurationFile(Path file, boolean converts) {
         this.file = file;
+        this.converts = converts;
+    }
+
+    /** Also reads UTF-16 and lines that end in CR alone, which the library does not. */
+    static ConfigurationFile converting(Path file) {
+        return new ConfigurationFile(file, true);
+    }
+
+    boolean wasConverted() {
+        return wasConverted;
+    }
+
+    /** The same file as the library sees it, with a warning about the problem of the converted one. */
+    ConfigurationFile unconverted(ConfigurationException problem) {
+        ConfigurationFile raw = new ConfigurationFile(file, false);
+        raw.warnings.add("--config " + file
+                + " is only partly used: lines that end in CR alone count as one line, because otherwise "
+                + problem.getMessage() + ". Correct that, and save the file as UTF-8 with LF");
+        return raw;
     }
 
     /** Any problem causes a {@link ConfigurationException}. */
@@ -50,9 +78,12 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
         }
         count(file.toString(), file.toFile().length());
         try {
-            ConfigParseOptions options =
-                    ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);
-            Config config = ConfigFactory.parseFile(file.toFile(), options).resolve();
+            Config config = parse(
+                            List.of(file.toFile()),
+                            () -> ConfigFactory.parseFile(file.toFile(), options())
+                                    .root())
+                    .toConfig()
+                    .resolve();
             requireShallow(config.root(), 0);
             return config;
         } catch (ConfigException e) {
@@ -61,6 +92,49 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
             // The library has no limit. Braces, dotted keys and substitutions all make it recurse.
             throw tooDeep();
         }
+    }
+
+    private ConfigParseOptions options() {
+        return ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(this);
+    }
+
+    /** Leaves the files, which were measured, to the library unless one must be converted. */
+    private ConfigObject parse(List<File> candidates, Supplier<ConfigObject> byLibrary) {
+        List<File> files =
+                candidates.stream().filter(it -> it.isFile() && it.canRead()).toList();
+        @Nullable Path outer = including;
+        try {
+            including = null;
+            if (!converts
+                    || files.stream()
+                            .map(this::content)
+                            .allMatch(it -> convert(it).equals(new String(it, StandardCharsets.UTF_8)))) {
+                return byLibrary.get();
+            }
+            wasConverted = true;
+            Config merged = ConfigFactory.empty();
+            for (File each : files) {
+                including = each.toPath();
+                merged = merged.withFallback(ConfigFactory.parseString(
+                        convert(content(each)),
+                        options().setSyntaxFromFilename(each.getName()).setOriginDescription(each.getPath())));
+            }
+            return merged.root();
+        } finally {
+            including = outer;
+        }
+    }
+
+    private byte[] content(File source) {
+        try {
+            return LimitedFile.readBytes(source.toPath(), Settings.LARGEST_FILE_BYTES);
+        } catch (IOException e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String convert(byte[] content) {
+        return TextFile.decode(content).replaceAll("\r(?!\n)", "\n");
     }
 
     /** About includes that added nothing; HOCON ignores a missing one. */
@@ -94,19 +168,28 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
                 throw refusal("cannot include " + name + ": " + e.getMessage());
             }
         }
+        if (including != null) {
+            return includeFile(context, including.resolveSibling(name).toFile());
+        }
+        List<File> files = new ArrayList<>();
         for (String candidate : withEndings(name)) {
             @Nullable ConfigParseable found = context.relativeTo(candidate);
             if (found != null && found.origin().filename() != null) {
-                measure(new File(found.origin().filename()));
+                files.add(new File(found.origin().filename()));
             }
         }
-        return noteIfEmpty(name, library().include(context, name));
+        files.forEach(this::measure);
+        return noteIfEmpty(name, parse(files, () -> library().include(context, name)));
     }
 
     @Override
     public ConfigObject includeFile(ConfigIncludeContext context, File included) {
-        withEndings(included.getPath()).forEach(candidate -> measure(new File(candidate)));
-        return noteIfEmpty(included.getPath(), ((ConfigIncluderFile) library()).includeFile(context, included));
+        List<File> files =
+                withEndings(included.getPath()).stream().map(File::new).toList();
+        files.forEach(this::measure);
+        return noteIfEmpty(
+                included.getPath(),
+                parse(files, () -> ((ConfigIncluderFile) library()).includeFile(context, included)));
     }
 
     @Override
@@ -117,7 +200,8 @@ final class ConfigurationFile implements ConfigIncluder, ConfigIncluderFile, Con
         } catch (IOException e) {
             // The library decides whether this include is required.
         }
-        return noteIfEmpty(url.getPath(), ((ConfigIncluderURL) library()).includeURL(context, url));
+        List<File> files = url.getProtocol().equals("file") ? List.of(new File(url.getPath())) : List.of();
+        return noteIfEmpty(url.getPath(), parse(files, () -> ((ConfigIncluderURL) library()).includeURL(context, url)));
     }
 
     private ConfigIncluder library() {

@@ -11,14 +11,17 @@ import java.util.regex.Pattern;
 /** The durations of the configuration and the command line. */
 public final class Durations {
     public static final String ALLOWED =
-            "a duration with a unit, such as 500ms, 90s or 5m, more than zero and at most 30 days";
+            "a duration with a unit, such as 500ms, 90s, 5m or 7d, more than zero and at most 30 days";
+
+    public static final String MINUTES_OR_MONTHS =
+            "M can mean minutes or months. Write min for minutes, or 30d for a month";
 
     // Pekko supports no timers above 248 days.
     private static final Duration LONGEST = Duration.ofDays(30);
 
     /** A number needs a unit: HOCON would read milliseconds, and systemd seconds. */
-    private static final Pattern PART =
-            Pattern.compile("\\G(\\d{1,18}(?:\\.\\d{1,9})?)\\h*([a-z]+)(?:,?\\h+(?:and\\h+)?(?=\\d))?");
+    private static final Pattern PART = Pattern.compile(
+            "\\G(\\d{1,18}(?:\\.\\d{1,9})?|^\\.\\d{1,9})\\h*([a-z\u00b5\u03bc]+)(?:,?\\h+(?:and\\h+)?(?=\\d))?");
 
     private Durations() {}
 
@@ -27,9 +30,14 @@ public final class Durations {
         return parseAnyLength(text).filter(it -> it.compareTo(LONGEST) <= 0);
     }
 
+    /** {@code 1M} is a month for systemd and Grafana, and a minute for {@link #parse}. In {@code 1H30M}, its place makes it clear. */
+    public static boolean mayMeanMonths(String text) {
+        return TypedText.unquote(text).matches("[\\d.]+\\h*M");
+    }
+
     /** Reads {@code 30min}, {@code 1h30m}, {@code 1.5 hours} or {@code PT90M}. Empty unless it is more than zero. */
     static Optional<Duration> parseAnyLength(String text) {
-        String spelling = text.strip().toLowerCase(Locale.ROOT);
+        String spelling = TypedText.unquote(text).toLowerCase(Locale.ROOT).replaceFirst("^an?\\h", "1 ");
         try {
             return (spelling.startsWith("p") || spelling.startsWith("+p")
                             ? Optional.of(Duration.parse(spelling))
@@ -68,13 +76,14 @@ public final class Durations {
     private static Duration unit(String name) {
         return switch (name) {
             case "ns", "nsec", "nano", "nanos", "nanosecond", "nanoseconds" -> Duration.ofNanos(1);
-            case "us", "usec", "micro", "micros", "microsecond", "microseconds" -> Duration.ofNanos(1000);
+            case "us", "\u00b5s", "\u03bcs", "usec", "micro", "micros", "microsecond", "microseconds" ->
+                Duration.ofNanos(1000);
             case "ms", "msec", "milli", "millis", "millisecond", "milliseconds" -> Duration.ofMillis(1);
             case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
             case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
             case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
             case "d", "day", "days" -> Duration.ofDays(1);
-            case "w", "week", "weeks" -> Duration.ofDays(7);
+            case "w", "wk", "wks", "week", "weeks" -> Duration.ofDays(7);
             default -> Duration.ZERO;
         };
     }

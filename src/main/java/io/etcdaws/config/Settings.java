@@ -70,8 +70,16 @@ public record Settings(
      */
     public record SnapshotPart(Optional<URI> location, Duration interval, Optional<URI> endpoint) {}
 
-    /** The recording of changes. Its interval is empty if it is switched off. */
-    public record ChangesPart(Optional<Duration> interval, Duration retention) {}
+    /**
+     * The recording of changes.
+     *
+     * @param interval empty if it is switched off
+     * @param retention empty if the setting is ambiguous
+     */
+    public record ChangesPart(Optional<Duration> interval, Optional<Duration> retention) {
+        public static final String NO_PRUNING =
+                "nothing is pruned while changes.retention is ambiguous: " + Durations.MINUTES_OR_MONTHS;
+    }
 
     public record LogPart(Level level, LogFormat format) {}
 
@@ -110,7 +118,26 @@ public record Settings(
 
     /** Any invalid setting causes a {@link ConfigurationException}. */
     public static Settings load(Overrides overrides, Map<String, String> environment) {
+        Optional<ConfigurationFile> file = overrides.file().map(ConfigurationFile::converting);
+        try {
+            return load(file, overrides, environment);
+        } catch (ConfigurationException problem) {
+            if (overrides.mode() == ReconcileSettings.Mode.PLAN
+                    || file.filter(ConfigurationFile::wasConverted).isEmpty()) {
+                throw problem;
+            }
+            // Earlier releases did not see the lines after a comment in such a file, and etcd must still start.
+            try {
+                return load(file.map(it -> it.unconverted(problem)), overrides, environment);
+            } catch (ConfigurationException e) {
+                throw problem;
+            }
+        }
+    }
+
+    private static Settings load(
+            Optional<ConfigurationFile> file, Overrides overrides, Map<String, String> environment) {
         NetworkSettings network = new NetworkSettings(environment, System.getProperties());
-        return new SettingsLoader(new SettingsSources().read(overrides, environment), network).load(overrides);
+        return new SettingsLoader(new SettingsSources().read(file, overrides, environment), network).load(overrides);
     }
 }

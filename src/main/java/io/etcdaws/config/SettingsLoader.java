@@ -219,22 +219,40 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
             throw reader.invalid("snapshot.interval", "a second or more");
         }
         return new SnapshotPart(
-                reader.optionalText("snapshot.location")
-                        .map(text -> SnapshotLocations.parse(text)
-                                .orElseThrow(() -> reader.invalid("snapshot.location", SnapshotLocations.ALLOWED))),
+                reader.optionalText("snapshot.location").map(this::location),
                 interval,
                 reader.httpUrl("snapshot.endpoint"));
+    }
+
+    private URI location(String text) {
+        String key = "snapshot.location";
+        URI location =
+                SnapshotLocations.parseSetting(text).orElseThrow(() -> reader.invalid(key, SnapshotLocations.ALLOWED));
+        if (SnapshotLocations.parse(text).isEmpty()) {
+            reader.warn(
+                    key,
+                    "but the backup is in " + location + ", because the path of a URL ends at ? or #. Remove the rest");
+        }
+        return location;
     }
 
     private ChangesPart changes() {
         String key = "changes.interval";
         String text = reader.optionalText(key).orElse("");
         boolean off = text.equalsIgnoreCase("off");
-        Optional<Duration> interval = Durations.parse(text).filter(it -> it.toSeconds() > 0);
-        if (interval.isEmpty() && !off) {
+        if (!off && Durations.parse(text).filter(it -> it.toSeconds() > 0).isEmpty()) {
             throw reader.invalid(key, "a second or more, such as 5s, or off");
         }
-        return new ChangesPart(interval, reader.duration("changes.retention"));
+        return new ChangesPart(off ? Optional.empty() : Optional.of(reader.duration(key)), retention());
+    }
+
+    private Optional<Duration> retention() {
+        String key = "changes.retention";
+        if (reader.mayMeanMonths(key)) {
+            reader.warn(key, "and " + ChangesPart.NO_PRUNING);
+            return Optional.empty();
+        }
+        return Optional.of(reader.duration(key));
     }
 
     private AwsSettings aws() {

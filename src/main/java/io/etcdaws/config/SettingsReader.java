@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -25,8 +26,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and checks single values. {@code given} has those that were set; {@code merged} adds the defaults; {@code warnings} are about the file. */
-public record SettingsReader(Config given, Config merged, List<String> warnings) {
+/** Reads and checks single values. {@code given} has those that were set; {@code merged} adds the defaults; {@code warnings} grows as values are read. */
+public record SettingsReader(Config given, Config merged, Set<String> warnings) {
     private static final int HIGHEST_PORT = 65535;
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[0-9a-fA-F:.%]+\\]|[^:\\[\\]\\s]+):(\\d{1,5})");
 
@@ -108,7 +109,19 @@ public record SettingsReader(Config given, Config merged, List<String> warnings)
     }
 
     Duration duration(String key) {
+        if (mayMeanMonths(key)) {
+            warn(key, "which is read as minutes. " + Durations.MINUTES_OR_MONTHS);
+        }
         return require(key, optionalText(key).flatMap(Durations::parse), Durations.ALLOWED);
+    }
+
+    boolean mayMeanMonths(String key) {
+        return Durations.mayMeanMonths(value(key));
+    }
+
+    /** For a doubtful value that a release has accepted: an error would keep etcd from starting. */
+    void warn(String key, String doubt) {
+        warnings.add(describeKey(key) + ", " + doubt);
     }
 
     boolean flag(String key) {
@@ -231,6 +244,6 @@ public record SettingsReader(Config given, Config merged, List<String> warnings)
         if (file != null) {
             return file + ", line " + origin.lineNumber();
         }
-        return origin.resource() != null ? "the default" : origin.description();
+        return origin.resource() != null ? "the default" : origin.description().replaceFirst(": (\\d+)$", ", line $1");
     }
 }

@@ -6,9 +6,9 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class SettingsSources {
     }
 
     /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
-    SettingsReader read(Overrides overrides, Map<String, String> environment) {
+    SettingsReader read(Optional<ConfigurationFile> file, Overrides overrides, Map<String, String> environment) {
         List<GivenValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
         Optional<Duration> timeout = overrides.timeout();
         timeout.ifPresent(it -> values.add(new GivenValue("once.timeout", it.toString(), "option --timeout")));
@@ -50,13 +50,11 @@ final class SettingsSources {
                 .group()
                 .ifPresent(group -> Map.of("proxy.group", group, "proxy.by-tag", "false", "group.name", "")
                         .forEach((key, value) -> values.add(new GivenValue(key, value, "option --group"))));
-        Optional<Path> file = overrides.file();
         Config given = ConfigFactory.empty();
-        List<String> warnings = List.of();
+        Set<String> warnings = new LinkedHashSet<>();
         if (file.isPresent()) {
-            ConfigurationFile source = new ConfigurationFile(file.get());
-            given = source.read();
-            warnings = source.warnings();
+            given = file.get().read();
+            warnings.addAll(file.get().warnings());
             requireKnown("", given.root());
         }
         for (GivenValue value : values) {

@@ -28,8 +28,13 @@ import java.util.stream.Stream;
 /** Reads a {@link TypedTime}. It takes the date, the time and the zone out of the text, and nothing may be left over. */
 final class TimeParser {
     private static final int LONGEST = 100;
+    private static final String WRITE_ISO = "write the date as year-month-day";
     private static final String MONTH = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)([a-z]*)\\.?";
     private static final String DAY = "(\\d\\d?)(?:st|nd|rd|th|\\.)?";
+
+    /** From -12 to +14, so that 12:00-13:00 is no time. Go prints an abbreviation after it, and Java a region. */
+    private static final Pattern OFFSET = Pattern.compile(
+            "(?:UTC|GMT)? ?(?!-1[3-9]|\\+1[5-9])([+-])(\\d\\d?)(?::?(\\d\\d))?(?: ([A-Z]{3,5})|\\[([A-Z_/]+)])?");
 
     /** Only abbreviations that have one common meaning, unlike CST, IST and BST. */
     private static final Map<String, Integer> HOURS_OF_ZONES = Map.ofEntries(
@@ -76,17 +81,34 @@ final class TimeParser {
         }
         return take("^(.+) ago$")
                 .or(() -> take("^(?:now ?)?- ?(\\d.*)$"))
-                .map(it -> Durations.parseAnyLength(it.group(1).replaceFirst("(?i)^an? ", "1 "))
+                .map(it -> it.group(1))
+                .or(this::bareDuration)
+                .map(this::before);
+    }
+
+    /** All times are in the past. */
+    private Optional<String> bareDuration() {
+        if (rest.matches("(?i)([01]?\\d|2[0-4]) ?(h|hrs)( ?\\d\\d)?")) {
+            throw new DateTimeException("it can be a duration or a time of day: add 'ago', or write it like 14:00");
+        }
+        return Durations.parseAnyLength(rest).map(any -> rest);
+    }
+
+    private Instant before(String duration) {
+        if (Durations.mayMeanMonths(duration)) {
+            throw new DateTimeException(Durations.MINUTES_OR_MONTHS);
+        }
+        return now.toInstant()
+                .minus(Durations.parseAnyLength(duration)
                         .orElseThrow(() ->
-                                new DateTimeException("'" + it.group(1) + "' is not a duration such as 90m, 2h or 3d")))
-                .map(now.toInstant()::minus);
+                                new DateTimeException("'" + duration + "' is not a duration such as 90m, 2h or 3d")));
     }
 
     /** Seconds since 1970, or milliseconds. Without @, only numbers that cannot be a date of this century. */
     private Optional<Instant> takeEpoch() {
-        return take("^@?(1\\d{9})(\\d{3})?$")
-                .or(() -> take("^@(\\d{1,10})(\\d{3})?$"))
-                .map(it -> Instant.ofEpochSecond(Long.parseLong(it.group(1))).plusMillis(number(it, 2)));
+        return take("^@?(1\\d{9})(\\d{3})$")
+                .or(() -> take("^(?:@|(?=1\\d{9}))(\\d{1,10})(?:\\.(\\d{1,9}))?$"))
+                .map(it -> Instant.ofEpochSecond(Long.parseLong(it.group(1)), nanos(group(it, 2))));
     }
 
     private Instant takeCalendarTime() {
@@ -95,17 +117,15 @@ final class TimeParser {
         Optional<LocalDate> numeric = takeNumericDate();
         Optional<LocalTime> time = takeTime(numeric.isPresent());
         Optional<MonthDay> day = numeric.isPresent() ? Optional.empty() : takeMonthAndDay();
-        Optional<Integer> year =
-                day.flatMap(it -> take("(?<![^ ,])\\d{4}(?![^ ,])")).map(it -> number(it, 0));
+        Optional<Integer> year = day.flatMap(it -> take("(?<![^ ,])(19[7-9]|2\\d\\d)\\d(?![^ ,])"))
+                .map(it -> number(it, 0));
         Optional<MatchResult> word =
                 numeric.isPresent() || day.isPresent() ? Optional.empty() : take("\\b(today|yesterday)\\b");
         if (numeric.isEmpty()
                 && day.isEmpty()
                 && word.isEmpty()
                 && (time.isEmpty() || rest.matches(".*\\d[./]\\d.*"))) {
-            boolean isDuration =
-                    rest.matches(".*[A-Za-z]") && Durations.parseAnyLength(rest).isPresent();
-            throw new DateTimeException(isDuration ? "add 'ago' after a duration" : "write the date as year-month-day");
+            throw new DateTimeException(WRITE_ISO);
         }
         String zoneName = rest.replaceAll("(?i)[,()]|\\bat\\b", " ").strip();
         Optional<ZoneId> zone = zoneName.isEmpty() ? Optional.empty() : Optional.of(zone(zoneName));
@@ -123,13 +143,27 @@ final class TimeParser {
         if (zone.isEmpty()) {
             assumed.add("this machine's time zone " + now.getZone());
         }
-        return inZone(date.atTime(time.orElse(LocalTime.MIDNIGHT)), zone.orElse(now.getZone()));
+        Instant instant = inZone(date.atTime(time.orElse(LocalTime.MIDNIGHT)), zone.orElse(now.getZone()));
+        zone.ifPresent(it -> checkSecondZone(zoneName, it, instant));
+        return instant;
     }
 
     private Optional<LocalDate> takeNumericDate() {
         return take("(?<![\\d:.+-])(\\d{4})([-/.])(\\d\\d?)\\2(\\d\\d?)(?:[t_](?=\\d)|(?![\\d:]))")
                 .or(() -> take("^(\\d{4})()(\\d\\d)(\\d\\d)(?:[t_](?=\\d)|(?![\\d:]))"))
-                .map(it -> LocalDate.of(number(it, 1), number(it, 3), number(it, 4)));
+                .map(it -> LocalDate.of(number(it, 1), number(it, 3), number(it, 4)))
+                .or(() -> take("(?<![^ ,])(\\d\\d?)([-/.])(\\d\\d?)\\2(\\d{4})(?![^ ,])")
+                        .map(TimeParser::withYearLast));
+    }
+
+    /** Only if the day and the month cannot be confused. */
+    private static LocalDate withYearLast(MatchResult date) {
+        int month = Math.min(number(date, 1), number(date, 3));
+        int day = Math.max(number(date, 1), number(date, 3));
+        if (day <= 12 && day != month) {
+            throw new DateTimeException("either number can be the month, so " + WRITE_ISO);
+        }
+        return LocalDate.of(number(date, 4), month, day);
     }
 
     /** Digits without colons are a time only after a date in digits, as in the id of a snapshot. */
@@ -183,9 +217,7 @@ final class TimeParser {
 
     private ZoneId zone(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
-        // Go prints an abbreviation after the offset, and Java a region.
-        Matcher offset = Pattern.compile("(?:UTC|GMT)? ?([+-])(\\d\\d?)(?::?(\\d\\d))?(?: [A-Z]{3,5}|\\[[A-Z_/]+])?")
-                .matcher(upper);
+        Matcher offset = OFFSET.matcher(upper);
         if (offset.matches() && !upper.matches("\\D*\\d{3}(?!\\d).*")) {
             int sign = offset.group(1).equals("-") ? -1 : 1;
             return ZoneOffset.ofHoursMinutes(sign * number(offset, 2), sign * number(offset, 3));
@@ -193,15 +225,33 @@ final class TimeParser {
         if (upper.equals(DateTimeFormatter.ofPattern("zzz", Locale.US).format(now))) {
             return now.getOffset();
         }
-        Integer hours = HOURS_OF_ZONES.get(upper);
-        if (hours != null) {
-            return ZoneOffset.ofHours(hours);
+        return namedZone(upper)
+                .orElseThrow(() -> new DateTimeException(
+                        "'" + name + "' is not a time of day, or a time zone such as Z, +01:00 or Europe/Berlin"));
+    }
+
+    private static Optional<ZoneId> namedZone(String upper) {
+        return Optional.ofNullable(HOURS_OF_ZONES.get(upper))
+                .<ZoneId>map(ZoneOffset::ofHours)
+                .or(() -> ZoneId.getAvailableZoneIds().stream()
+                        .filter(it -> it.contains("/") && it.equalsIgnoreCase(upper))
+                        .findFirst()
+                        .map(ZoneId::of));
+    }
+
+    /** A name after an offset must agree with it. */
+    private void checkSecondZone(String typed, ZoneId offset, Instant instant) {
+        Matcher parts = OFFSET.matcher(typed.toUpperCase(Locale.ROOT));
+        String name = parts.matches() ? group(parts, 4) + group(parts, 5) : "";
+        if (name.isEmpty()) {
+            return;
         }
-        if (name.contains("/") && ZoneId.getAvailableZoneIds().contains(name)) {
-            return ZoneId.of(name);
+        Optional<ZoneId> named = namedZone(name);
+        if (named.isEmpty()) {
+            assumed.add("that " + name + " is " + offset);
+        } else if (!named.get().getRules().getOffset(instant).equals(offset)) {
+            throw new DateTimeException("'" + typed + "' names two different time zones");
         }
-        throw new DateTimeException(
-                "'" + name + "' is not a time of day, or a time zone such as Z, +01:00 or Europe/Berlin");
     }
 
     private static Instant inZone(LocalDateTime time, ZoneId zone) {

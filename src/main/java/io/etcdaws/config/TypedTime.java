@@ -23,6 +23,11 @@ public record TypedTime(String text, Instant instant, List<String> assumed) {
         return parse(text, NOW.atZone(ZoneId.systemDefault()));
     }
 
+    /** The start of a span, for which {@code 2h} can only mean two hours ago. */
+    public static TypedTime parseStart(String text) {
+        return parse(Durations.parseAnyLength(text).isPresent() ? TypedText.unquote(text) + " ago" : text);
+    }
+
     /** The same at a given time, on a machine in its zone. */
     public static TypedTime parse(String text, ZonedDateTime now) {
         try {

@@ -1,5 +1,6 @@
 package io.etcdaws.jobs;
 
+import io.etcdaws.config.Settings.ChangesPart;
 import io.etcdaws.model.Observation;
 import io.etcdaws.snapshot.Pruning;
 import io.etcdaws.snapshot.Snapshot;
@@ -38,8 +39,9 @@ record PruneJob(JobParts parts) implements BackupJob<PruneJob.State> {
 
     /** A store that must retain its files refuses to delete them. That is no failure. */
     private UnaryOperator<State> prune(Snapshot saved, State before, Observation seen) throws IOException {
-        Pruning pruning = new Pruning(
-                parts.store().snapshots(seen), parts.settings().changes().retention(), saved.takenAt());
+        Duration retention =
+                parts.settings().changes().retention().orElseThrow(() -> new IOException(ChangesPart.NO_PRUNING));
+        Pruning pruning = new Pruning(parts.store().snapshots(seen), retention, saved.takenAt());
         try {
             pruning.delete(
                     id -> log.info("deleted snapshot {}, which is no longer needed", pruning.describe(id)),

@@ -39,7 +39,9 @@ record OtherLocation(Site site, Workspace workspace, URI url, Moment until) {
     private Source file(SnapshotStore store, String name) throws CommandFailed {
         if (!until.isLatest()) {
             throw new CommandFailed(
-                    ExitCode.CONFIGURATION, "--at and --revision cannot be used, because " + url + " is one snapshot");
+                    ExitCode.CONFIGURATION,
+                    "--at and --revision cannot be used, because " + url
+                            + " is one snapshot. Name its group instead: the URL without /CLUSTER/TIME");
         }
         return Source.file(url.toString(), site.now(), () -> store.open(name));
     }

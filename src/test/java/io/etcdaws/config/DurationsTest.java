@@ -29,13 +29,33 @@ final class DurationsTest {
         "1.5h, PT90M",
         "45 sec, PT45S",
         "2w, PT336H",
+        "1wk, PT168H",
+        ".5h, PT30M",
+        "an hour, PT1H",
+        "7\u00b5s, PT0.000007S",
     })
     void areReadAsPeopleSpellThem(String text, Duration duration) {
         assertEquals(Optional.of(duration), Durations.parse(text));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "1,5s", "1h30", "1m30m", "1 month", "01:30", "5 parsecs", "P"})
+    @ValueSource(
+            strings = {
+                "",
+                "5",
+                "s",
+                "1,5s",
+                "1h30",
+                "1m30m",
+                "1 month",
+                "01:30",
+                "5 parsecs",
+                "1mo",
+                "P1M",
+                "1y",
+                "1h.5m",
+                "P"
+            })
     @ValueSource(strings = {"0s", "-5s", "31d", "PT-1S", "9999999999s", "p30000000000d"})
     void needAUnitAndAreWithinLimits(String text) {
         assertEquals(Optional.empty(), Durations.parse(text));

@@ -31,7 +31,7 @@ public final class PresentConfiguration {
             "file:///directory");
 
     /** A key that accepts one of these has no other form. */
-    private static final List<String> TYPES = VALUES.subList(0, 4);
+    private static final List<String> TYPES = List.of("7s", "7", "http://host:7");
 
     /** Keys that are only valid together. */
     private static final String COMPANIONS = """
@@ -42,7 +42,6 @@ public final class PresentConfiguration {
     private static final Pattern CHOICES = Pattern.compile("one of ([a-z0-9, -]+)");
 
     private final SettingsSources sources = new SettingsSources();
-    private final Overrides plain = Defaults.PERIODIC_MODE;
     private final List<String> lines = new ArrayList<>();
     private final Path file;
 
@@ -51,7 +50,7 @@ public final class PresentConfiguration {
     }
 
     public List<String> lines() throws IOException {
-        SettingsReader defaults = sources.read(plain, Map.of());
+        SettingsReader defaults = sources.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of());
         Overrides withFile = Defaults.withFile(Optional.of(file));
         for (String key : sources.keys()) {
             // A release may tune a time.
@@ -97,7 +96,7 @@ public final class PresentConfiguration {
 
     private void addVariable(String variable, String value, String detail) {
         try {
-            SettingsReader reader = sources.read(plain, Map.of(variable, value));
+            SettingsReader reader = sources.read(Optional.empty(), Defaults.PERIODIC_MODE, Map.of(variable, value));
             sources.keys().stream()
                     .filter(reader::isGiven)
                     .forEach(key -> lines.add(variable + detail + " sets " + key));

@@ -291,7 +291,7 @@ final class SettingsTest {
         "ETCD_AWS_ONCE_TIMEOUT, 30, etcd-aws.once.timeout, unit",
         "ETCD_AWS_ONCE_TIMEOUT, 0s, etcd-aws.once.timeout, more than zero",
         "ETCD_AWS_RECONCILE_INTERVAL, -5s, etcd-aws.reconcile.interval, more than zero",
-        "ETCD_AWS_SNAPSHOT_LOCATION, /backups, etcd-aws.snapshot.location, file:///directory",
+        "ETCD_AWS_SNAPSHOT_LOCATION, backups, etcd-aws.snapshot.location, file:///directory",
         "ETCD_AWS_CHANGES_INTERVAL, 500ms, etcd-aws.changes.interval, a second or more",
         "ETCD_AWS_SNAPSHOT_INTERVAL, 5ms, etcd-aws.snapshot.interval, a second or more",
         "ETCD_AWS_AWS_CALL_TIMEOUT, 31d, etcd-aws.aws.call-timeout, 30 days",

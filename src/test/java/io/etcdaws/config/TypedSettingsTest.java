@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.etcd.PemFixtures;
 import io.etcdaws.model.DataDirectory;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -140,6 +142,31 @@ final class TypedSettingsTest {
                 "larger than the limit of 64 KiB when it includes " + directory + "/c.conf", refusal(() -> load(file)));
         write("b.conf", "#\n".repeat(200_000));
         assertContains("when it includes " + directory + "/b.conf", refusal(() -> load(file)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r", "\r\r\n"})
+    void readsAFileAndItsIncludesWithAnyLineEndsAndEncoding(String end) throws IOException {
+        Files.createDirectory(directory.resolve("d"));
+        write("d/b.conf", "include \"c\"\n");
+        write("d/c.conf", "# c" + end + "etcd-aws.group.name = blue" + end);
+        String text = String.join(end, "# a", "include \"d/b.conf\"", "etcd-aws {", "etcd.client-port = 4001", "}");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+            Settings settings = load(Files.writeString(directory.resolve("a.conf"), text, charset));
+
+            assertEquals(load(Map.of("ETCD_AWS_GROUP_NAME", "blue", "ETCD_CLIENT_PORT", "4001")), settings);
+        }
+    }
+
+    @Test
+    void aMistakeThatCarriageReturnsHidFromAReleaseStopsCommandsButNotEtcd() throws IOException {
+        Path file = write("settings", "# a\retcd-aws.etcd.api = v9\r");
+        String problem = "is 'v9' (" + file + ", line 2)";
+
+        assertContains(problem, load(file).warnings().toString());
+        assertContains(
+                problem,
+                refusal(() -> Settings.load(Overrides.observing(Optional.of(file), Optional.empty()), Map.of())));
     }
 
     @Test

@@ -59,6 +59,12 @@ class TypedTimeTest {
                 "2h ago",
                 "1h 60min ago",
                 "-2h",
+                "2 hours",
+                "120m",
+                "17.12.2026 13:00",
+                "12/17/2026 1:00 PM",
+                "@1797508800.000",
+                "2026-12-17 13:00 europe/berlin",
                 "now-2h",
                 "13:00",
                 "12:00Z",
@@ -77,6 +83,7 @@ class TypedTimeTest {
             2026-07-01           | 2026-06-30T22:00:00Z (assuming the start of the day, this machine's time zone Europe/Berlin)
             Dec 31 12:00:00 UTC  | 2025-12-31T12:00:00Z (assuming the year 2025)
             yesterday 12:30am Z  | 2026-12-16T00:30:00Z
+            17:30 +0530 IST      | 2026-12-17T12:00:00Z (assuming that IST is +05:30)
             an hour ago          | 2026-12-17T13:00:00Z
             40 days ago          | 2026-11-07T14:00:00Z
             now                  | 2026-12-17T14:00:00Z
@@ -97,9 +104,16 @@ class TypedTimeTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             01/02/2026                   | year-month-day
             01.02.2026 12:00             | year-month-day
-            01-02-2026 12:00             | '01-02-2026'
+            01-02-2026 12:00             | year-month-day
             2h                           | add 'ago'
-            10 minutes                   | add 'ago'
+            14h30                        | a time of day
+            1M ago                       | minutes or months
+            -1M                          | minutes or months
+            12:00-13:00                  | '-13:00'
+            12:00 +0100 PST              | two different time zones
+            12:00+01:00[Asia/Tokyo]      | two different time zones
+            Dec 17 1200                  | '1200'
+            @17975088000                 | year-month-day
             ""                           | year-month-day
             2026121712                   | year-month-day
             2026-02-30                   | FEBRUARY 30

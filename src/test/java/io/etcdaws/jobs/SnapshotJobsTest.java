@@ -198,6 +198,23 @@ class SnapshotJobsTest {
     }
 
     @Test
+    void aRetentionThatMayMeanAMonthPrunesNothingAndIsACondition() throws IOException {
+        jobs.variables.put("ETCD_AWS_CHANGES_RETENTION", "1M");
+        jobs.reload();
+        rounds(15, Duration.ofDays(1));
+
+        assertEquals(15, snapshots.list().size());
+        assertEquals(List.of(Condition.Kind.JOB_FAILED), jobs.kinds());
+
+        jobs.variables.put("ETCD_AWS_CHANGES_RETENTION", "1d");
+        jobs.reload();
+        rounds(1, Duration.ofDays(1));
+
+        assertTrue(snapshots.list().size() < 15);
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
     void aFailedDrillIsAConditionUntilANodeHasRestoredTheSnapshot() throws IOException, Drill.Skipped {
         canBeRestored = false;
         round();

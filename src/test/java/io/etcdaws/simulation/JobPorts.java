@@ -93,7 +93,7 @@ final class JobPorts implements OwnDisk, WitnessStore, JobReports {
         URI endpoint = URI.create("https://store-" + loads * (program.startedAt % 2));
         return SETTINGS.with("compareIntervalPerGigabyte", Duration.ofHours(loads))
                 .with("snapshots", new Settings.SnapshotPart(location, SNAPSHOT_INTERVAL, Optional.of(endpoint)))
-                .with("changes", new Settings.ChangesPart(recording, RETENTION))
+                .with("changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
                 .build();
     }
 

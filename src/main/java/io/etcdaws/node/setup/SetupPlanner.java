@@ -114,7 +114,7 @@ public record SetupPlanner(Host host, SetupOptions options) {
             files.add(file(settings.getKey(), settings.getValue(), Access.PUBLIC));
         }
         Optional<String> dropIn = options.setting("ETCD_AWS_SNAPSHOT_LOCATION")
-                .flatMap(SnapshotLocations::parse)
+                .flatMap(SnapshotLocations::parseSetting)
                 .filter(location -> location.getScheme().equals("file"))
                 .flatMap(location -> SettingsFiles.allowingToWrite(location.getPath()));
         if (dropIn.isPresent()) {

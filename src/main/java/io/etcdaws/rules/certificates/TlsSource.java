@@ -1,6 +1,7 @@
 package io.etcdaws.rules.certificates;
 
 import io.etcdaws.model.Passwords;
+import io.etcdaws.model.Schemes;
 
 /** Where an authority or a client's credentials are stored, as the operator has typed it. */
 public record TlsSource(String text) {
@@ -10,6 +11,10 @@ public record TlsSource(String text) {
         BUCKET,
         SERVER,
         FILE
+    }
+
+    public TlsSource {
+        text = Schemes.inLowerCase(text);
     }
 
     public Kind kind() {

@@ -1,7 +1,6 @@
 package io.etcdaws.rules.endpoints;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** How a consumer reads the endpoints. */
@@ -14,8 +13,7 @@ public enum EndpointsFormat {
 
     public static EndpointsFormat parse(String text) {
         return Stream.of(values())
-                .filter(format ->
-                        format.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(text))
+                .filter(format -> format.name().replace('_', '-').equalsIgnoreCase(text))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "must be plain, etcdctl, kube-apiserver or env, not '" + text + "'"));

@@ -68,9 +68,9 @@ public record Permissions(String partition, String region, String account, Strin
                         Optional.empty()));
     }
 
-    /** The location is a bucket with an optional prefix, also as in the setting {@code snapshot.location}. */
+    /** The location is a bucket with an optional prefix. */
     public List<Statement> snapshots(String location, Optional<String> kmsKeyArn) {
-        String path = location.replaceAll("^s3://|/+$", "");
+        String path = location.replaceAll("/+$", "");
         String s3 = "arn:" + partition + ":s3:::";
         List<Statement> statements = new ArrayList<>();
         statements.add(allow(

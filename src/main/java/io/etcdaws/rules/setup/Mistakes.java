@@ -50,6 +50,11 @@ public final class Mistakes {
                         || options.etcdChecksum().orElse("").matches("[0-9a-f]{64}"),
                 "--etcd requires a version, or an archive and --etcd-sha256 with 64 hexadecimal digits");
         require(options.value("--data-device").isPresent(), "--data-device requires a device, auto or none");
+        options.etcdSettings()
+                .forEach((name, value) -> require(
+                        !Sizes.isSize(name) || Sizes.isReadByEtcd(value),
+                        name + " must be a number of bytes, or have a unit with one meaning such as MiB or GiB, not "
+                                + value));
         options.value("--signal")
                 .ifPresent(signal -> require(signal.contains("/"), "--signal must be STACK/RESOURCE, not " + signal));
     }

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.setup;
 
+import io.etcdaws.model.Schemes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -66,10 +68,15 @@ public final class SetupOptions {
             case "--tls-name" -> tlsNames.add(value);
             case "--set" -> assign(settings, value, "[A-Z][A-Z0-9_]*", "--set requires KEY=VALUE");
             case "--etcd-set" -> assign(etcdSettings, value, "ETCD_[A-Z0-9_]*", "--etcd-set requires ETCD_KEY=VALUE");
+            case "--role", "--etcd-sha256" -> values.put(name, value.toLowerCase(Locale.ROOT));
+            case "--tls-client" -> values.put(name, Schemes.inLowerCase(value));
             case "--tls-authority" ->
-                values.put(name, value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : value);
+                values.put(
+                        name,
+                        value.matches("[^/:][^:]*") ? workingDirectory + "/" + value : Schemes.inLowerCase(value));
             case "--etcd" -> {
-                values.put(name, value);
+                values.put(
+                        name, value.matches("v\\d+\\.\\d+\\.\\d+") ? value.substring(1) : Schemes.inLowerCase(value));
                 values.remove("--etcd-sha256");
             }
             case "--restart-etcd" -> {
@@ -90,7 +97,7 @@ public final class SetupOptions {
         }
         pairs.remove(parts[0]);
         if (!parts[1].isEmpty()) {
-            pairs.put(parts[0], parts[1]);
+            pairs.put(parts[0], Sizes.isSize(parts[0]) ? Sizes.inBytes(parts[1]) : parts[1]);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SetupOptionsTest {
     static SetupOptions options(String line) {
@@ -74,5 +75,44 @@ class SetupOptionsTest {
         assertTrue(Mistakes.with(Tls.SEPARATE_AUTHORITIES, proxy).isPresent());
         assertEquals(Optional.empty(), Mistakes.with(Tls.SEPARATE_AUTHORITIES, publisher));
         assertTrue(Mistakes.with(Tls.SINGLE_AUTHORITY, publisher).isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--role, Once, once",
+        "--etcd, v3.6.17, 3.6.17",
+        "--etcd, S3://b/E.tgz, s3://b/E.tgz",
+        "--etcd-sha256, AB, ab",
+        "--tls-authority, HTTPS://h/A, https://h/A",
+        "--tls-client, SecretsManager:A, secretsmanager:A"
+    })
+    void aValueIsStoredInItsUsualSpelling(String name, String typed, String stored) {
+        assertEquals(Optional.of(stored), options(name + " " + typed).value(name));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8GiB, 8589934592",
+        "8Gi, 8589934592",
+        "1.5 mib, 1572864",
+        "512B, 512",
+        "4096, 4096",
+        "-1, -1",
+        "0x10, 0x10"
+    })
+    void etcdGetsASizeInBytes(String typed, String bytes) {
+        SetupOptions options =
+                options("--etcd-set ETCD_MAX_REQUEST_BYTES=wrong --etcd-set 'ETCD_MAX_REQUEST_BYTES=" + typed + "'");
+
+        assertEquals(Optional.empty(), Mistakes.first(options));
+        assertEquals(bytes, options.etcdSettings().get("ETCD_MAX_REQUEST_BYTES"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8GB", "8G", "8,000", "8e9", "8GiB1", "9999999999TiB"})
+    void anUnclearSizeIsRefusedBeforeEtcdGetsIt(String typed) {
+        assertTrue(Mistakes.first(options("--etcd-set ETCD_QUOTA_BACKEND_BYTES=" + typed))
+                .orElseThrow()
+                .endsWith("GiB, not " + typed));
     }
 }
