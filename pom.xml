@@ -6,7 +6,7 @@
 
   <groupId>io.etcdaws</groupId>
   <artifactId>etcd-aws</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>jar</packaging>
 
   <name>etcd-aws</name>
@@ -362,10 +362,6 @@
           <include>NOTICE</include>
         </includes>
       </resource>
-      <resource>
-        <directory>${project.basedir}/src/main/filtered</directory>
-        <filtering>true</filtering>
-      </resource>
     </resources>
 
     <pluginManagement>
@@ -592,7 +588,6 @@
         </executions>
       </plugin>
 
-      <!-- Removes unreachable code from the full 60 MB jar to make the released jar. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -609,6 +604,28 @@
           </dependency>
         </dependencies>
         <executions>
+          <!-- The commit comes from git, or from git archive (see .gitattributes). A build needs neither. -->
+          <execution>
+            <id>version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target name="version">
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.head" errorproperty="git.error" resultproperty="git.code">
+                  <!-- Otherwise git would find a repository that the sources were unpacked in. -->
+                  <arg value="--git-dir=${project.basedir}/.git"/>
+                  <arg line="rev-parse HEAD"/>
+                </exec>
+                <condition property="built.commit" value="${git.head}" else="$Format:%H$">
+                  <equals arg1="${git.code}" arg2="0"/>
+                </condition>
+                <echo file="${project.build.outputDirectory}/io/etcdaws/version.properties">version=${project.version}&#10;commit=${built.commit}</echo>
+              </target>
+            </configuration>
+          </execution>
+          <!-- Removes unreachable code from the full 60 MB jar to make the released jar. -->
           <execution>
             <id>pack</id>
             <phase>package</phase>

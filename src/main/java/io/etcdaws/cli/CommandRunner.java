@@ -67,7 +67,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             return Report.of(help, Map.of("help", help));
         }
         if (invocation.has(Options.VERSION)) {
-            return Report.of("etcd-aws " + Version.read(), Map.of("version", Version.read()));
+            return Report.of("etcd-aws " + Version.read() + " (commit " + Version.commit() + ")", new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
         }
         invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (Session session = new Session(invocation, commands, environment, terminal)) {

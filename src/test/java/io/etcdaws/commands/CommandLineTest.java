@@ -209,7 +209,7 @@ final class CommandLineTest {
     @ParameterizedTest
     @ValueSource(strings = {"--version", "-V", "plan --version"})
     void showsTheVersionOfTheBuild(String line) {
-        assertTrue(shown(line).matches("etcd-aws \\d+\\.\\d+\\.\\d+\\S*\n"), program::results);
+        assertTrue(shown(line).matches("etcd-aws \\d+\\.\\d+\\.\\d+\\S* \\(commit ([0-9a-f]{8}|unknown)\\)\n"), program::results);
     }
 
     @ParameterizedTest
