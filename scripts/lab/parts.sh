@@ -9,14 +9,32 @@ declare -A jobs_by_name=()
 say() { printf '==> %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*" >&4; }
 exec 4>&1
 
-# Runs a part, and returns its exit code.
-part() { # NAME COMMAND...
+# Runs a part, and returns its exit code. REPEAT is the command that repeats all of it. A part that knows commands for only its
+# failed tests appends them to the file $TO_REPEAT.
+part() { # NAME REPEAT COMMAND...
     local started=$SECONDS code=0 result=passed
+    local -x TO_REPEAT=$parts/$1.repeat
+    : >"$TO_REPEAT"
     say "$1: started"
-    "${@:2}" || code=$?
+    "${@:3}" || code=$?
     ((code == 0)) || result=FAILED
-    say "$1: $result"
+    say "$1: $result after $((SECONDS - started)) s"
+    if ((code != 0)); then
+        { grep . "$TO_REPEAT" || echo "$2"; } | tee -a "$parts/repeat" | while IFS= read -r line; do say "  to repeat: $line"; done
+    fi
     printf '%-7s %5d s  %s\n' "$result" $((SECONDS - started)) "$1" >>"$parts/summary"
+    return "$code"
+}
+
+# Runs Maven in a part. If tests fail, their names complete the command PREFIX. Reports of earlier runs do not count.
+naming_failures() { # REPORTS PREFIX COMMAND...
+    local code=0 tests
+    "${@:3}" || code=$?
+    if ((code != 0)) && [[ -d $1 ]]; then
+        tests=$(find "$1" -name '*.txt' -newer "$TO_REPEAT" -exec cat {} + |
+            sed -nE 's/^[a-z0-9.]+\.([A-Z][A-Za-z0-9_$]*(\.\w+)?).* <<< (FAILURE|ERROR)!$/\1/p' | tr . '#' | sort -u | paste -sd ,)
+        [[ -z $tests ]] || echo "$2'$tests'" >>"$TO_REPEAT"
+    fi
     return "$code"
 }
 
@@ -53,6 +71,10 @@ summarize() {
     say "summary (some parts ran side by side)"
     cat "$parts/summary"
     printf '%-7s %5d s  %s\n' "$( ((code == 0)) && echo passed || echo FAILED)" "$SECONDS" "in total"
+    if [[ -e $parts/repeat ]]; then
+        say "to repeat only what failed"
+        cat "$parts/repeat"
+    fi
     rm -rf "$parts"
     exit "$code"
 }

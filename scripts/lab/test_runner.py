@@ -15,6 +15,12 @@ class UnreadyTest(unittest.TestCase):
     def setUpClass(cls): raise OSError
     def test_waits(self): pass
 """
+MAVEN_REPORT = """Tests run: 15, Failures: 2, Errors: 1, Skipped: 0, Time elapsed: 803.1 s <<< FAILURE! -- in io.etcdaws.it.JoinIT
+io.etcdaws.it.JoinIT.grows -- Time elapsed: 124.2 s <<< FAILURE!
+io.etcdaws.it.JoinIT.joins(Etcd)[1] -- Time elapsed: 6.366 s <<< FAILURE!
+io.etcdaws.it.JoinIT.joins(Etcd)[2] -- Time elapsed: 6.366 s <<< ERROR!
+io.etcdaws.it.UndoIT -- Time elapsed: 1 s <<< ERROR!
+"""
 
 
 class RunnerTest(DirectoryTest):
@@ -58,8 +64,23 @@ class RunnerTest(DirectoryTest):
             beside() {{ echo "the cause"; touch {self.directory}/done; }}
             aside side beside
             until [[ -e {self.directory}/done ]]; do sleep 0.1; done
-            part build false"""
+            part build make false"""
         self.assertRegex(run("bash", "-c", script, code=1), r"(?s)the output of: side\nthe cause.*FAILED .* build")
+
+    def test_eachPartTellsItsResultAtOnceAndHowToRepeatOnlyWhatFailed(self) -> None:
+        write(self.directory / "reports/old.txt", "io.etcdaws.it.OldIT.failed -- Time elapsed: 1 s <<< FAILURE!\n")
+        write(self.directory / "new.txt", MAVEN_REPORT)
+        script = f"""set -euo pipefail; cd {self.directory}; source {SCRIPTS}/lab/parts.sh
+            maven() {{ mv new.txt reports; touch -d tomorrow reports/new.txt; false; }}
+            part good never true
+            part compile "mvn package" naming_failures reports "only " false || true
+            part java never naming_failures reports "only " maven || true
+            aside side part scripts never scripts/lab/test-deploy GoodTest BadTest
+            finish side || true"""
+        said = run("bash", "-c", script, code=1)
+        self.assertRegex(said, r"good: passed after \d+ s\n.*\n.*compile: FAILED after \d+ s\n.*to repeat: mvn package\n.*java: started")
+        commands = ["mvn package", "only 'JoinIT#grows,JoinIT#joins,UndoIT'", "scripts/lab/test-deploy BadTest.test_fails"]
+        self.assertEqual(commands, said.partition("to repeat only what failed\n")[2].splitlines())
 
     def test_anUnknownNameIsRefused(self) -> None:
         for name in ("test_on", "GoodTest.test_fails", "page", "goo", ""):
