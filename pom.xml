@@ -613,7 +613,9 @@
             </goals>
             <configuration>
               <target name="version">
-                <exec executable="git" failifexecutionfails="false" outputproperty="git.head" errorproperty="git.error" resultproperty="git.code">
+                <!-- Without env, Ant would log an error if git is missing. -->
+                <exec executable="env" failifexecutionfails="false" outputproperty="git.head" errorproperty="git.error" resultproperty="git.code">
+                  <arg value="git"/>
                   <!-- Otherwise git would find a repository that the sources were unpacked in. -->
                   <arg value="--git-dir=${project.basedir}/.git"/>
                   <arg line="rev-parse HEAD"/>
