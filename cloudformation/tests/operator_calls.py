@@ -2,6 +2,7 @@
 
 import functools
 import io
+import json
 import os
 import shlex
 import shutil
@@ -36,6 +37,10 @@ deploy stack etcd template.yaml --upload s3://a.bucket/a --yes
 deploy stack etcd template.yaml --newest-image amazon-linux-2023 --yes
 deploy stack etcd template.yaml --newest-image debian-12 --yes
 deploy stack etcd template.yaml --newest-image debian-13 --yes
+deploy stack etcd template.yaml --skip-quorum-check --yes
+deploy quickstart
+deploy quickstart etcd --upload s3://bucket/a
+deploy quickstart quick --parameter Size=2 --java none --skip-permission-check --yes
 deploy stack unchanged template.yaml
 deploy stack busy template.yaml --yes
 destroy
@@ -71,12 +76,15 @@ STAND_INS = {
         *describe-stack-resources*ResourceStatus*) printf 'etcd\\tGroup\\tAWS::AutoScaling::AutoScalingGroup\\tetcd\\tCREATE_COMPLETE\\n' ;;
         *change-set-create-complete*unchanged*) exit 255 ;;
         *StatusReason*) echo No updates are to be performed ;;
+        *get-caller-identity*) echo 123456789012 arn:aws:iam::123456789012:user/operator ;;
+        *describe-stacks*quick*Parameters*) printf 'TemplatesUrl\\thttps://example.com/t\\nArchitecture\\tamd64\\n' ;;
         *get-bucket-location*) echo None ;;
         *describe-stack-resources*AutoScalingGroup* | *describe-tags*) echo etcd ;;
     esac""",
     "bin/curl": 'while [[ $1 != -o ]]; do shift; done; cp java.tar.gz "$2"',
     "bin/sha256sum": f"""if (($#)); then exec {shutil.which("sha256sum")} "$@"; fi  # else: the download of Java, which is right
         echo "$(sed -n 's/^ *\\[amd64\\]=//p; s/^readonly JAVA_SHA256_AMD64=//p' scripts/deploy)  -" """,
+    "bin/rpmbuild": "",
     "scripts/package": 'cp "$1" "$2"',
 }
 EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts/install", "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm")
@@ -85,12 +93,16 @@ EMPTY_FILES = ("LICENSE", "NOTICE", "other.jar", "target/etcd-aws.jar", "scripts
 @functools.cache
 def results(root: Path, script: str) -> dict[str, subprocess.CompletedProcess[str]]:
     """Runs all calls of a script of a release, or of today's. Other files that it needs are today's."""
+    recording = root / f"{script}.json"  # of a script that only starts the jar of its release
+    if recording.exists():
+        return {call: subprocess.CompletedProcess(call, *result) for call, result in json.loads(recording.read_text()).items()}
     with tempfile.TemporaryDirectory() as name:
         directory = Path(name)
         shutil.copytree(ROOT / "scripts", directory / "scripts", ignore=shutil.ignore_patterns("lab"))
-        shutil.copy(root / "scripts" / script, directory / "scripts")
+        shutil.copytree(root / "scripts", directory / "scripts", ignore=shutil.ignore_patterns("lab"), dirs_exist_ok=True)
         files = dict.fromkeys(EMPTY_FILES, "")
-        files |= {"template.yaml": "Parameters:\n  Size:\n    Type: String\n"} | {path: f"#!/bin/bash\n{text}\n" for path, text in STAND_INS.items()}
+        files |= dict.fromkeys(("template.yaml", "cloudformation/quickstart.yaml"), "Parameters:\n  Size:\n    Type: String\n")
+        files |= {path: f"#!/bin/bash\n{text}\n" for path, text in STAND_INS.items()}
         for path, text in files.items():
             (directory / path).parent.mkdir(exist_ok=True)
             (directory / path).unlink(missing_ok=True)
@@ -101,7 +113,7 @@ def results(root: Path, script: str) -> dict[str, subprocess.CompletedProcess[st
             java.mode = 0o755
             archive.addfile(java, io.BytesIO())
         environment = {"PATH": f"{directory}/bin:{os.environ['PATH']}", "AWS_REGION": "us-east-1"}
-        environment |= {"JVM_JAR": f"{ROOT}/target/etcd-aws.jar", "JVM_SETTINGS": "/dev/null", "JVM_ARCHIVE": "/dev/null/archive"}
+        environment |= {"JVM_JAR": f"{root}/target/etcd-aws.jar", "JVM_SETTINGS": "/dev/null", "JVM_ARCHIVE": "/dev/null/archive"}
 
         def run(call: str) -> subprocess.CompletedProcess[str]:
             command, _, answer = call.partition(" < ")

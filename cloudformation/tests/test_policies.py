@@ -6,7 +6,7 @@ from typing import Any
 
 from operator_calls import results
 from support import LAUNCHER_SETTINGS, ROOT, SCRIPTS, run
-from test_released_stacks import WITH_SCRIPTS, excused, script_changes
+from test_released_stacks import RELEASES, excused, script_changes
 from test_templates import PSEUDO, Rendering, Template, normal, renderings
 
 
@@ -37,7 +37,7 @@ class IamPolicyTest(unittest.TestCase):
         self.assertEqual(normal(allowed), printed("--bucket", PSEUDO["SnapshotBucket"], "--kms-key", key, "snapshots"))
 
     def test_itKeepsTheOptionsExitCodesAndPoliciesOfEachRelease(self) -> None:
-        for release in WITH_SCRIPTS:
+        for release in RELEASES:
             self.assertEqual(sorted(excused(release, "iam-policy")), sorted(set(script_changes(release, "iam-policy"))), release)
 
     def test_withoutMarkIsWithoutTag(self) -> None:

@@ -19,7 +19,6 @@ from operator_calls import results
 from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
 
 RELEASES = {path.parent.name: path for path in sorted((ROOT / "src/test/resources/released").glob("*/deployment"))}
-WITH_SCRIPTS = {release: root for release, root in RELEASES.items() if (root / "scripts").is_dir()}
 
 # Where the releases contradict each other, the later one wins. docs/upgrades.md gives the steps. An entry that no longer
 # applies fails, too. The key is the release, the templates or the script, and what differs.
@@ -161,7 +160,7 @@ def script_changes(release: str, script: str) -> Iterator[str]:
     for call, before in results(RELEASES[release], script).items():
         after = results(ROOT, script)[call]
         # Wrong usage may become valid, unless all releases agree on it.
-        if before.returncode == 2 and any(results(root, script)[call].returncode != 2 for root in WITH_SCRIPTS.values()):
+        if before.returncode == 2 and any(results(root, script)[call].returncode != 2 for root in RELEASES.values()):
             continue
         if before.returncode != after.returncode:
             yield f"{call}: exit code {after.returncode}, not {before.returncode}"
@@ -226,12 +225,12 @@ class ReleasedStacksTest(unittest.TestCase):
         self.assertEqual(set(), released - alerts(ROOT))
 
     def test_theScriptsKeepTheirCommandsOptionsAndExitCodes(self) -> None:
-        for release, script in itertools.product(WITH_SCRIPTS, ("deploy", "destroy")):
+        for release, script in itertools.product(RELEASES, ("deploy", "destroy")):
             with self.subTest(release=release, script=script):
                 self.assertEqual(sorted(excused(release, script)), sorted(set(script_changes(release, script))))
 
     def test_theCallsUseEveryCommandOptionAndExitCodeOfEachRelease(self) -> None:
-        for release, script in itertools.product(WITH_SCRIPTS, ("deploy", "destroy", "iam-policy")):
+        for release, script in itertools.product(RELEASES, ("deploy", "destroy", "iam-policy")):
             with self.subTest(release=release, script=script):
                 codes = {call: result.returncode for call, result in results(RELEASES[release], script).items()}
                 help_text = results(RELEASES[release], script)[f"{script} --help"].stdout

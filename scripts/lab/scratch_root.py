@@ -53,6 +53,7 @@ class ScratchRoot:
     def __init__(self, sources: Path = ROOT, network: bool = False) -> None:
         self.directory = Path(tempfile.mkdtemp(prefix="etcd-aws-root.", dir="/dev/shm"))
         self.files = self.directory / "upper"
+        self.jar = sources / "target/etcd-aws.jar"
         self.namespaces = ["--mount", "--pid", *([] if network else ["--net"])]
         for name in ("root", "work", "upper/dev", "upper/enabled", "upper/real/java", "upper/sources"):
             (self.directory / name).mkdir(parents=True)
@@ -74,7 +75,7 @@ class ScratchRoot:
     def run(self, command: str, code: int | None = 0) -> str:
         """Runs a command of bash, and returns its output. `code` is the expected exit code."""
         unshare = ["unshare", *self.namespaces, "--fork", "--kill-child"]
-        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, JDK, ROOT / "target/etcd-aws.jar", code=code)
+        return run(*unshare, "sh", "-ec", ENTER, "sh", self.directory, sys.prefix, command, JDK, self.jar, code=code)
 
     def stub(self, name: str, commands: str) -> None:
         self.write(f"/stubs/bin/{name}", f'#!/bin/bash\necho "{name} $*" >>/calls\n{commands}\n', 0o755)

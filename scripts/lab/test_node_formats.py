@@ -16,7 +16,7 @@ WITH_ETCD = f"{sys.executable} scripts/lab/etcd_stand_in.py"
 PKI = "/etc/etcd-aws/pki"
 SINGLE = (RELEASED / "eee2aa00/node/authority.pem").read_text()
 AUTHORITY, CLIENT = ((RELEASED / f"fb450a68/node/{name}.pem").read_text() for name in ("authority", "client"))
-WRITTEN_AT = 1798329600  # a day after the certificates were made
+WRITTEN_AT = 1798416000  # shortly after the newest certificates were made
 FAKE_TIME = "LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1"
 
 
@@ -47,7 +47,8 @@ class NodeTest(unittest.TestCase):
         if commit:
             root.add(RELEASED / commit / "node" / role)
             root.write("/root/authority.pem", (RELEASED / commit / "node/authority.pem").read_text())
-            root.write("/root/client.pem", CLIENT)
+            client = RELEASED / commit / "node/client.pem"
+            root.write("/root/client.pem", client.read_text() if client.exists() else CLIENT)
             root.write("/usr/local/bin/etcd", "", 0o755)
             root.run("mkdir -p /var/lib/etcd/member")
         return root
@@ -191,6 +192,21 @@ class SecondFormatTest(NodeTest):
         for command, stored in (("authority", AUTHORITY), ("client client", CLIENT)):
             outline = r"(?m)^[a-z]+:$|^-----BEGIN.*"
             self.assertEqual(re.findall(outline, stored), re.findall(outline, root.run(f"{CERTIFICATES} {command}")))
+
+
+class ThirdReleaseTest(NodeTest):
+    def test_aMemberKeepsItsOptionsSettingsAndCertificates(self) -> None:
+        root = self.node("e5468a21")
+        files = "cat /etc/etcd-aws/setup.options /root/authority.pem /root/client.pem"
+        stored = root.run(files)
+        root.run(f"etcd-aws setup --again; {WITH_ETCD}; {CERTIFICATES} offer")
+        self.assert_kept(root, "e5468a21", "member")
+        self.assertEqual(stored, root.run(files))
+
+    def test_aProxyTakesEveryPartOfTheClientSecret(self) -> None:
+        root = self.node("e5468a21", "proxy")
+        root.run(f"rm -r {PKI}; etcd-aws setup --again")
+        self.assert_kept(root, "e5468a21", "proxy")
 
 
 class LaterFormatTest(NodeTest):

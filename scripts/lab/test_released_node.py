@@ -82,3 +82,6 @@ class ReleasedNodeTest(unittest.TestCase):
 
     def test_whatFb450a68OfferedStillWorks(self) -> None:
         self.check("fb450a68")
+
+    def test_whatE5468a21OfferedStillWorks(self) -> None:
+        self.check("e5468a21")

@@ -23,6 +23,11 @@ class UpgradeIT extends WholeProgramTest {
         upgrade("fb450a68", groupOf(3));
     }
 
+    @Test
+    void aClusterOfE5468a21IsUpgraded() {
+        upgrade("e5468a21", groupOf(3));
+    }
+
     private void upgrade(String commit, LabGroup group) {
         group.nodes().forEach(node -> node.withRelease(commit));
         LiveGroup live = live(group).formed();
