@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,9 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             return Report.of(help, Map.of("help", help));
         }
         if (invocation.has(Options.VERSION)) {
-            return Report.of("etcd-aws " + Version.read() + " (commit " + Version.commit() + ")", new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
+            return Report.of(
+                    "etcd-aws " + Version.read() + " (commit " + Version.commit() + ")",
+                    new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
         }
         invocation.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
         try (Session session = new Session(invocation, commands, environment, terminal)) {

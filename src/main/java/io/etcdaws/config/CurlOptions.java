@@ -1,5 +1,6 @@
 package io.etcdaws.config;
 
+import io.etcdaws.os.ShellWords;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

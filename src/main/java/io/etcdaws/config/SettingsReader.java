@@ -7,6 +7,7 @@ import io.etcdaws.etcd.Pem;
 import io.etcdaws.files.LimitedFile;
 import io.etcdaws.files.TextFile;
 import io.etcdaws.model.Describe;
+import io.etcdaws.os.ShellWords;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

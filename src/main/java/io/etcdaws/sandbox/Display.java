@@ -143,6 +143,13 @@ final class Display {
         }
     }
 
+    /** Shows lines of the timeline again as an answer, where the screen would cut them. */
+    synchronized void showInFull(List<String> lines) {
+        if (live && typedIn) {
+            answer = lines;
+        }
+    }
+
     /** Continues a long answer, or closes it. */
     synchronized void typed(String line) {
         prompted = false;

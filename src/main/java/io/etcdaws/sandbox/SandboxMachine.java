@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -64,7 +66,9 @@ final class SandboxMachine {
     private final List<PortProxy> proxies;
     private boolean hangs;
     private long logBytesRead;
-    private Optional<Process> operatorCommand = Optional.empty();
+
+    /** Each stays until all of its output is shown. */
+    private final Set<Process> operatorCommands = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a machine whose services start at the next {@link #supervise}.
@@ -117,8 +121,8 @@ final class SandboxMachine {
     }
 
     List<Long> pids() {
-        List<Long> others = operatorCommand.map(ProcessTree::pids).orElse(List.of());
-        return Stream.concat(services.pids().stream(), others.stream()).toList();
+        Stream<Long> others = operatorCommands.stream().map(ProcessTree::pids).flatMap(List::stream);
+        return Stream.concat(services.pids().stream(), others).toList();
     }
 
     /** Starts the services that are due, and opens etcd's ports while it runs. */
@@ -130,6 +134,10 @@ final class SandboxMachine {
 
     void runProgram(String arguments, Consumer<String> output) {
         run(withArguments(command(), arguments), output);
+    }
+
+    void runProgram(List<String> arguments, Consumer<String> output, IntConsumer exitCode) {
+        run(Stream.concat(command().stream(), arguments.stream()).toList(), output, exitCode);
     }
 
     /** The script gets the argument as {@code $0}, and runs etcd-aws as {@code "$@"}. */
@@ -151,13 +159,21 @@ final class SandboxMachine {
 
     /** Starts a command of the operator, with etcd's tools on its path. */
     void run(List<String> command, Consumer<String> output) {
+        run(command, output, code -> {});
+    }
+
+    private void run(List<String> command, Consumer<String> output, IntConsumer exitCode) {
         Map<String, String> environment = environment();
         environment.put("PATH", tool("") + ":/usr/bin:/bin");
         environment.put("ETCDCTL_ENDPOINTS", etcdUrl());
+        environment.put("LC_ALL", "C.UTF-8");
         ProcessBuilder builder = ProcessTree.command(directory, environment, command);
         Process process = ProcessTree.start(builder.redirectErrorStream(true));
-        Background.readLines(process.getInputStream(), output);
-        operatorCommand = Optional.of(process);
+        operatorCommands.add(process);
+        Background.readLines(process.getInputStream(), output)
+                .thenCompose(read -> process.onExit())
+                .thenAccept(ended -> exitCode.accept(ended.exitValue()))
+                .whenComplete((done, failure) -> operatorCommands.remove(process));
     }
 
     /** etcd's tools are beside it. */
@@ -165,9 +181,9 @@ final class SandboxMachine {
         return host.etcd().path().resolveSibling(name).toString();
     }
 
-    /** Whether the operator's last command still runs. */
+    /** Whether a command of the operator still runs. */
     boolean isBusy() {
-        return operatorCommand.filter(Process::isAlive).isPresent();
+        return !operatorCommands.isEmpty();
     }
 
     void killEtcd() {
@@ -209,7 +225,7 @@ final class SandboxMachine {
     }
 
     void powerOff() {
-        operatorCommand.ifPresent(ChildProcess::kill);
+        operatorCommands.forEach(ChildProcess::kill);
         services.powerOff();
         killEtcd();
     }

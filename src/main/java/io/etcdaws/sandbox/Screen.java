@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class Screen {
     private static final String INDENT = " ".repeat(6);
     private static final String COMMANDS =
-            "help  quit  kill|hang|resume|wipe|cut|heal|terminate|lose N  add  capacity N  refresh  log N  show";
+            "help  quit  status  kill|hang|resume|wipe|cut|heal|terminate|lose N  add  capacity N  refresh  log N  show";
     private static final String ABOUT = "etcd-aws sandbox: group ";
 
     private static final int WIDE = 110;

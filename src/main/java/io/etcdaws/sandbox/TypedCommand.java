@@ -21,6 +21,8 @@ record TypedCommand(Verb verb, String argument) {
         N,
         PREFIX,
         ARGUMENTS,
+        COMMAND,
+        NODE_COMMAND,
         TEXT,
         STORY,
         WAIT
@@ -45,6 +47,8 @@ record TypedCommand(Verb verb, String argument) {
         CAPACITY(Argument.N, "set the group's desired capacity"),
         REFRESH(Argument.NONE, "replace all instances one by one"),
         ETCDCTL(Argument.ARGUMENTS, "run etcd's client, such as etcdctl put greeting hello"),
+        ETCD_AWS(Argument.COMMAND, "run a real command on a node, such as status, doctor, history, undo or pause"),
+        ON(Argument.NODE_COMMAND, "the same on this node, such as on 2 etcd-aws doctor"),
         HISTORY(Argument.PREFIX, "list what changed in the keys with this prefix"),
         UNDO(Argument.PREFIX, "put them back as they were before their largest deletion"),
         STORY(Argument.STORY, "a guided story: "),
@@ -65,7 +69,8 @@ record TypedCommand(Verb verb, String argument) {
         private Stream<String> helpLines() {
             return switch (argument) {
                 case NONE -> Stream.of(helpLine("", ""));
-                case NODE, N, PREFIX, ARGUMENTS, TEXT -> Stream.of(helpLine(argument.name(), ""));
+                case NODE, N, PREFIX, ARGUMENTS, COMMAND, NODE_COMMAND, TEXT ->
+                    Stream.of(helpLine(argument.name().replace('_', ' '), ""));
                 case STORY -> Stream.of(Story.values()).map(story -> helpLine(story.toString(), story.title()));
                 case WAIT ->
                     Stream.of(
@@ -81,7 +86,7 @@ record TypedCommand(Verb verb, String argument) {
 
         @Override
         public String toString() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -95,6 +100,8 @@ record TypedCommand(Verb verb, String argument) {
                 number(argument);
             }
             case PREFIX -> require(oneWord, verb + " requires the prefix of some keys, such as shop/");
+            case COMMAND -> ProgramCall.onAnyNode(argument);
+            case NODE_COMMAND -> ProgramCall.onNamedNode(argument);
             case STORY -> Story.named(argument);
             case WAIT -> ScriptWait.parse(argument);
             case ARGUMENTS, TEXT -> {}
@@ -109,11 +116,15 @@ record TypedCommand(Verb verb, String argument) {
         }
         String[] parts = text.split("\\s+", 2);
         String name = parts[0].toLowerCase(Locale.ROOT);
+        String argument = parts.length > 1 ? parts[1] : "";
+        if (ProgramCall.isMeant(name, argument)) {
+            return Optional.of(new TypedCommand(Verb.ETCD_AWS, (name + " " + argument).strip()));
+        }
         Verb verb = Stream.of(Verb.values())
                 .filter(each -> each.toString().equals(ALIASES.getOrDefault(name, name)))
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("unknown command '" + text + "'. Type help for a list"));
-        return Optional.of(new TypedCommand(verb, parts.length > 1 ? parts[1] : ""));
+        return Optional.of(new TypedCommand(verb, argument));
     }
 
     /** An error names the line. A story becomes its commands. */
@@ -137,9 +148,9 @@ record TypedCommand(Verb verb, String argument) {
     /** Whether it runs on the leader, or names a node by its role. */
     boolean needsLeader() {
         return switch (verb.argument) {
-            case NODE -> argument.equals("leader") || argument.equals("follower");
+            case NODE, NODE_COMMAND -> argument.matches("(leader|follower)(\\s.*)?");
             case PREFIX, ARGUMENTS -> true;
-            case NONE, N, TEXT, STORY, WAIT -> false;
+            case NONE, N, COMMAND, TEXT, STORY, WAIT -> false;
         };
     }
 

@@ -7,6 +7,7 @@ import io.etcdaws.sandbox.TypedCommand.Verb;
 import io.etcdaws.sandbox.aws.Cloud;
 import io.etcdaws.sandbox.aws.Refusal;
 import io.etcdaws.view.Event.Topic;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -58,6 +59,8 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
             case CAPACITY -> setCapacity(TypedCommand.number(command.argument()));
             case REFRESH -> refresh();
             case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), this::showOutput));
+            case ETCD_AWS -> call(ProgramCall.onAnyNode(command.argument()), state);
+            case ON -> call(ProgramCall.onNamedNode(command.argument()), state);
             case HISTORY ->
                 onLeader(
                         command,
@@ -104,6 +107,8 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
                     CAPACITY,
                     REFRESH,
                     ETCDCTL,
+                    ETCD_AWS,
+                    ON,
                     HISTORY,
                     UNDO,
                     STORY,
@@ -130,6 +135,22 @@ record TypedCommandRunner(Cloud cloud, Machines machines, SandboxNetwork network
         require(!leader.isEmpty(), "no etcd leads a cluster now");
         reporter.echo(command.verb() + " " + command.argument());
         machines.with(leader.get(0).instance().id(), action);
+    }
+
+    private void call(ProgramCall call, SandboxState state) {
+        NodeState node = call.nodeIn(state);
+        reporter.echo("etcd-aws " + call.line() + "  # on " + node.name());
+        List<String> answer = new ArrayList<>();
+        Consumer<String> output = line -> {
+            answer.add(line);
+            showOutput(line);
+        };
+        machines.with(
+                node.instance().id(),
+                it -> it.runProgram(call.arguments(), output, code -> {
+                    output.accept("(exit code " + code + ")");
+                    reporter.terminal().showInFull(answer);
+                }));
     }
 
     private void showOutput(String line) {

@@ -209,7 +209,9 @@ final class CommandLineTest {
     @ParameterizedTest
     @ValueSource(strings = {"--version", "-V", "plan --version"})
     void showsTheVersionOfTheBuild(String line) {
-        assertTrue(shown(line).matches("etcd-aws \\d+\\.\\d+\\.\\d+\\S* \\(commit ([0-9a-f]{8}|unknown)\\)\n"), program::results);
+        assertTrue(
+                shown(line).matches("etcd-aws \\d+\\.\\d+\\.\\d+\\S* \\(commit ([0-9a-f]{8}|unknown)\\)\n"),
+                program::results);
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ import io.etcdaws.cli.CommandRunner;
 import io.etcdaws.cli.CommandTree;
 import io.etcdaws.cli.Invocation;
 import io.etcdaws.cli.Terminal;
-import io.etcdaws.config.ShellWords;
+import io.etcdaws.os.ShellWords;
 import io.etcdaws.reconcile.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -10,6 +10,7 @@ import io.etcdaws.aws.ProxyServer;
 import io.etcdaws.aws.ProxyServer.Login;
 import io.etcdaws.etcd.PemFixtures;
 import io.etcdaws.model.Address;
+import io.etcdaws.os.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.etcdaws.datadir.EtcdData.Origin;
 import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
+import io.etcdaws.os.ShellWords;
 import io.etcdaws.reconcile.ReconcileSettings;
 import java.io.IOException;
 import java.nio.file.Files;

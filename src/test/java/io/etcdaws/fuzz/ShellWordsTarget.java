@@ -2,8 +2,8 @@ package io.etcdaws.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.config.ShellWords;
 import io.etcdaws.model.Shell;
+import io.etcdaws.os.ShellWords;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;

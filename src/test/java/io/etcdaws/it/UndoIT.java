@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.etcdaws.config.ShellWords;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Processes.Running;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.os.ShellWords;
 import io.etcdaws.rules.backup.ChangeFile;
 import io.etcdaws.snapshot.DirectoryStore;
 import io.etcdaws.snapshot.Snapshots;

@@ -7,8 +7,17 @@ import java.util.stream.Stream;
 
 /** Lists the commands that the sandbox's real parser accepts, and the names by which they find a node. */
 public final class PresentSandbox {
-    private static final List<String> ARGUMENTS =
-            List.of("", " 2", " 5s", " 2m", " converged", " converged 60s", " voters 3", " voters 3 60s");
+    private static final List<String> ARGUMENTS = List.of(
+            "",
+            " 2",
+            " 5s",
+            " 2m",
+            " converged",
+            " converged 60s",
+            " voters 3",
+            " voters 3 60s",
+            " status",
+            " 2 etcd-aws status");
 
     private PresentSandbox() {}
 

@@ -3,7 +3,7 @@ package io.etcdaws.rules.setup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.config.ShellWords;
+import io.etcdaws.os.ShellWords;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.etcdaws.config;
+package io.etcdaws.os;
 
 import java.util.ArrayList;
 import java.util.List;
