@@ -157,14 +157,13 @@ final class SandboxMachine {
         return Stream.concat(program.stream(), words).toList();
     }
 
-    /** Starts a command of the operator, with etcd's tools on its path. */
+    /** Starts a command of the operator. */
     void run(List<String> command, Consumer<String> output) {
         run(command, output, code -> {});
     }
 
     private void run(List<String> command, Consumer<String> output, IntConsumer exitCode) {
         Map<String, String> environment = environment();
-        environment.put("PATH", tool("") + ":/usr/bin:/bin");
         environment.put("ETCDCTL_ENDPOINTS", etcdUrl());
         environment.put("LC_ALL", "C.UTF-8");
         ProcessBuilder builder = ProcessTree.command(directory, environment, command);
@@ -272,6 +271,7 @@ final class SandboxMachine {
 
     private Map<String, String> environment() {
         Map<String, String> environment = new LinkedHashMap<>();
+        environment.put("PATH", tool("") + ":/usr/bin:/bin");
         environment.put("AWS_ENDPOINT_URL", host.apis());
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
         environment.put("AWS_ACCESS_KEY_ID", "sandbox");

@@ -73,20 +73,21 @@ class FirstHourIT {
         if (command.equals("quit")) {
             type(command);
         } else if (command.equals("etcd-aws status")) {
-            await("the first backup").pollInterval(Duration.ofSeconds(5)).untilAsserted(() -> {
-                runToItsEnd(command);
-                assertTrue(unread().contains("Backup: restorable"), unread());
+            await("the first restore drill").pollInterval(Duration.ofSeconds(5)).untilAsserted(() -> {
+                // The exit code also depends on the disk of this machine.
+                exitCodeOf(command);
+                assertTrue(unread().matches("(?s).*: 3 of 3 voters, one can fail.*last drill: \\d.*"), unread());
             });
         } else if (command.startsWith("etcd-aws ")) {
-            runToItsEnd(command);
+            assertEquals("0", exitCodeOf(command), command + unread());
         } else {
             begin(command);
         }
     }
 
-    private void runToItsEnd(String command) throws IOException {
+    private String exitCodeOf(String command) {
         begin(command);
-        assertEquals("0", awaitOutput("\\(exit code (\\d+)\\)").group(1), command + unread());
+        return awaitOutput("\\(exit code (\\d+)\\)").group(1);
     }
 
     /** During an election, the sandbox does not begin a command that needs the leader. */
