@@ -47,6 +47,7 @@ class StoredFormatsTest {
             fb450a68 | 6 | restoring | 4bae4954f61211d0 | i-00000001 | i-00000002 | 7f9e2a935381f2d7 1e8aba2dfc0e331f
             fb450a68 | 7 | serving   | 4bae4954f61211d0 |            |            | 7f9e2a935381f2d7 1e8aba2dfc0e331f
             fb450a68 | 8 | forming   | 38aa4a3433e80bc8 |            |            | 4bae4954f61211d0 7f9e2a935381f2d7 1e8aba2dfc0e331f
+            e5468a21 | 1 | serving   | 6e9eba22d9bfbb40 |            |            |
             """)
     void readsEveryPartOfATagAndWritesTheSameText(
             String commit,
@@ -68,22 +69,24 @@ class StoredFormatsTest {
         assertEquals(text, expected.toString());
     }
 
-    @Test
-    void readsTheNoteBesideDataAndWritesTheSameText() throws IOException {
-        DataDirectory found = new EtcdData(STORED.resolve("data"), EtcdData.Origin.SETTING, Optional.empty())
+    @ParameterizedTest
+    @CsvSource({"fb450a68, 1121dc77de07b2fc, 1e8aba2dfc0e331f", "e5468a21, c8e56121b6836f64, 6e9eba22d9bfbb40"})
+    void readsTheNoteBesideDataAndWritesTheSameText(String commit, String member, String cluster) throws IOException {
+        Path data = RELEASED.resolve(commit + "/stored/data");
+        DataDirectory found = new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty())
                 .inspect()
                 .directory();
 
         assertEquals(
-                DataDirectory.of(MemberId.parseHex("1121dc77de07b2fc"), ClusterId.parseHex("1e8aba2dfc0e331f"))
+                DataDirectory.of(MemberId.parseHex(member), ClusterId.parseHex(cluster))
                         .writtenOn(FIRST),
                 found);
-        assertEquals(note("data"), InstanceNote.text(FIRST, found.identity()) + "\n");
+        assertEquals(note(data), InstanceNote.text(FIRST, found.identity()) + "\n");
     }
 
     @Test
     void readsTheNoteOfAnEtcdThatHasNotStartedAndWritesTheSameText() throws IOException {
-        String note = note("before-first-start");
+        String note = note(STORED.resolve("before-first-start"));
 
         assertEquals(DataDirectory.EMPTY.writtenOn(FIRST), InstanceNote.read(note, DataDirectory.EMPTY));
         assertEquals(note, InstanceNote.text(FIRST, Optional.empty()) + "\n");
@@ -111,8 +114,8 @@ class StoredFormatsTest {
         }
     }
 
-    private static String note(String directory) throws IOException {
-        return Files.readString(STORED.resolve(directory).resolve("etcd-aws-instance"));
+    private static String note(Path directory) throws IOException {
+        return Files.readString(directory.resolve("etcd-aws-instance"));
     }
 
     private static List<String> words(@Nullable String text) {

@@ -4,20 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.config.Defaults;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.InitialCluster;
 import io.etcdaws.model.InitialCluster.Entry;
 import io.etcdaws.model.InstanceId;
+import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Node;
 import io.etcdaws.model.PeersFileState;
+import io.etcdaws.model.Witnesses;
 import io.etcdaws.peersfile.FilesystemPeersFile;
 import io.etcdaws.peersfile.PeersFileContent;
 import io.etcdaws.peersfile.PeersFileFormat;
 import io.etcdaws.peersfile.PeersFileSettings;
+import io.etcdaws.peersfile.RebuildHistory;
 import io.etcdaws.peersfile.StoredPeersFile;
+import io.etcdaws.peersfile.WitnessFile;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,12 +43,25 @@ class ReleasedPeersFilesTest {
 
         assertOpens("eee2aa00/stored/peers/extended." + format, "127.131.1.", "etcd-cluster", settings);
         assertOpens("fb450a68/stored/peers/extended." + format, "127.131.2.", UNIQUE, settings);
+        assertOpens("e5468a21/stored/peers/extended." + format, "127.101.1.", UNIQUE, settings);
     }
 
     @Test
     void opensThePlainFiles() {
         assertOpens("eee2aa00/stored/peers/plain.systemd", "127.131.1.", "", Defaults.PEERS_FILE.build());
         assertOpens("fb450a68/stored/peers/plain.systemd", "127.131.2.", UNIQUE, Defaults.PEERS_FILE.build());
+    }
+
+    @Test
+    void opensTheFilesBesideIt() {
+        Path peersFile = Path.of("src/test/resources/released/e5468a21/stored/peers/etcd-peers");
+        MemberId member = MemberId.parseHex("c8e56121b6836f64");
+        var identity = new DataDirectory.Identity(member, ClusterId.parseHex("6e9eba22d9bfbb40"));
+
+        assertEquals(
+                Optional.of(new Witnesses(identity, Set.of(member, MemberId.parseHex("b2")))),
+                new WitnessFile(peersFile).read());
+        assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
 
     private static void assertOpens(String file, String network, String token, PeersFileSettings settings) {

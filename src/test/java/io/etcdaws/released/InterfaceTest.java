@@ -100,7 +100,9 @@ class InterfaceTest {
     private static List<String> releases() {
         File[] folders = Objects.requireNonNull(RELEASED.toFile().listFiles(File::isDirectory));
         List<String> names = Stream.of(folders).map(File::getName).sorted().toList();
-        assertTrue(names.containsAll(List.of("eee2aa00", "fb450a68", "e5468a21")), () -> "a release is missing in " + RELEASED);
+        assertTrue(
+                names.containsAll(List.of("eee2aa00", "fb450a68", "e5468a21")),
+                () -> "a release is missing in " + RELEASED);
         return names;
     }
 
