@@ -92,7 +92,7 @@ public final class SetupOptions {
     private void assign(Map<String, String> pairs, String pair, String key, String requirement) {
         String[] parts = pair.split("=", 2);
         if (parts.length < 2 || !parts[0].matches(key)) {
-            malformed.add(requirement + ", not " + pair);
+            malformed.add(requirement + ", not " + pair.replaceFirst("(?s)([=:]).+", "$1***"));
             return;
         }
         pairs.remove(parts[0]);

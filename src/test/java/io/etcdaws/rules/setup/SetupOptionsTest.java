@@ -41,7 +41,7 @@ class SetupOptionsTest {
             --role proxy                                                | --role proxy requires --group
             --etcd etcd.tar.gz                                          | --etcd requires a version, or
             --restart-etcd 5                                            | requires a limit such as 5m
-            --set a=b                                                   | --set requires KEY=VALUE, not a=b
+            --set a=b                                                   | --set requires KEY=VALUE, not a=***
             --etcd-set NAME=b                                           | --etcd-set requires ETCD_KEY=VALUE
             --signal stack                                              | --signal must be STACK/RESOURCE
             --role proxy --group g --tls-authority /a --tls-client /b   | only members may read
