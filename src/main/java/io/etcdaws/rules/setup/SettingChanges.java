@@ -98,6 +98,9 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         if (name.equals(TOKEN) && before.containsKey(TOKEN)) {
             return Optional.of("it would no longer have the cluster token of the other nodes");
         }
+        if (name.equals("ETCD_AWS_GROUP_NAME") && before.containsKey(name) && !value.isEmpty()) {
+            return Optional.of("it would look for the other members in another group");
+        }
         if (name.equals("ETCD_FORCE_NEW_CLUSTER") && value.matches("(?i)1|t|true")) {
             return Optional.of("it would form a second cluster");
         }

@@ -30,6 +30,8 @@ class SettingChangesTest {
         "'', ETCD_AWS_ETCD_CLUSTER_TOKEN=a, false",
         "'', ETCD_DATA_DIR=/a, true",
         "ETCD_WAL_DIR=/a, '', true",
+        "ETCD_AWS_GROUP_NAME=a, ETCD_AWS_GROUP_NAME=b, true",
+        "'', ETCD_AWS_GROUP_NAME=a, false",
         "'', PROXY_ASG=a, true",
         "PROXY_ASG=a, '', false",
         "'', ETCD_FORCE_NEW_CLUSTER=true, true",
