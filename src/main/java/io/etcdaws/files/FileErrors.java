@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
 /** Says what went wrong with a file. Java's message for the two most common failures is only the path. */
 public final class FileErrors {
@@ -28,5 +29,15 @@ public final class FileErrors {
         return failure instanceof FileSystemException known && known.getReason() != null
                 ? known.getReason()
                 : String.valueOf(failure.getMessage());
+    }
+
+    /** Adds the file to a failure that has only a reason, as for a full disk. */
+    public static IOException at(Path file, IOException failure) {
+        if (!failure.getClass().equals(IOException.class)) {
+            return failure;
+        }
+        IOException named = new FileSystemException(file.toString(), null, failure.getMessage());
+        named.initCause(failure);
+        return named;
     }
 }

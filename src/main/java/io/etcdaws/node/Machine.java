@@ -1,6 +1,7 @@
 package io.etcdaws.node;
 
 import io.etcdaws.files.AtomicFile;
+import io.etcdaws.files.FileErrors;
 import io.etcdaws.files.Links;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -76,7 +77,11 @@ public record Machine(Path root, Programs programs) {
     private void replace(Path target, Access access, InputStream content) throws IOException {
         createDirectories(target.resolveSibling(""));
         AtomicFile.replace(target, (out, temporary) -> {
-            content.transferTo(out);
+            try {
+                content.transferTo(out);
+            } catch (IOException e) {
+                throw FileErrors.at(target, e);
+            }
             grant(temporary, access);
         });
     }

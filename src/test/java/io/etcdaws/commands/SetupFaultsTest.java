@@ -204,6 +204,7 @@ class SetupFaultsTest {
             bench.setup.fails(bench.options, 1, "This node is as it was before");
             assertEquals(before, bench.state(), bench.host.calls::toString);
             assertFalse(bench.setup.lines.results().contains("was changed"));
+            assertFalse(bench.setup.lines.results().contains("the directory"));
         }
         bench.setup.succeeds(bench.options);
         assertEquals(whole.state(), bench.state());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.node.Processes;
 import io.etcdaws.node.Programs.Result;
 import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code setup --restart-etcd} on a node whose etcd 3.5 runs as process 7. */
 class SetupUpgradeTest {
@@ -198,5 +201,67 @@ class SetupUpgradeTest {
 
         Files.writeString(planted, etcd("3.5.16"));
         assertRolledBack(true);
+    }
+
+    /** Leaves the files as they are when the run reloads systemd. */
+    private void killed(String options) throws IOException {
+        Path root = host.machine.root();
+        Path copy = root.resolveSibling("killed");
+        host.on("systemctl daemon-reload", command -> {
+            new Processes(System.getenv()).require("cp", "-a", root.toString(), copy.toString());
+            host.exits("systemctl daemon-reload", 0);
+            throw new IOException("killed");
+        });
+        setup.fails(options, 1, "killed");
+        Files.move(root, Files.createTempDirectory(root.getParent(), "undone").resolve("root"));
+        Files.move(copy, root);
+    }
+
+    private void assertNothingIsLeft() throws IOException {
+        assertEquals(
+                List.of(),
+                host.files().keySet().stream()
+                        .filter(name -> name.matches(".*(before-setup|unfinished)"))
+                        .toList());
+    }
+
+    @Test
+    void aFailedRepeatAlsoUndoesTheKilledRuns() throws IOException {
+        host.write("/opt/etcd-aws/etcd.previous", etcd("3.4.23"));
+        before = withoutSnapshots();
+        killed(upgrade);
+        killed(upgrade);
+        restartEnds(7, 0);
+        setup.fails(upgrade, 1, "This node is as it was before");
+        assertRolledBack(true);
+    }
+
+    @Test
+    void aRepeatFinishesAKilledRun() throws IOException {
+        String options = upgrade.replace("--restart-etcd 5m", "");
+        killed(options);
+        assertTrue(setup.succeeds(options).contains("To use it, run: etcd-aws restart-etcd"));
+        assertTrue(host.calls.contains("systemctl --no-block restart etcd-aws.service"));
+        assertNothingIsLeft();
+        assertTrue(setup.succeeds(options).contains("nothing to change"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, ''", "0, ''", "7, another"})
+    void theFilesOfAKilledRunStayIfEtcdMayHaveUsedThem(long process, String boot) throws IOException {
+        killed(upgrade);
+        runs(process);
+        host.write("/proc/sys/kernel/random/boot_id", boot);
+        host.exits("systemctl -q enable", 1);
+        setup.fails(upgrade, 1, "except for all changes of a killed run");
+        assertEquals(etcd("3.6.17"), host.read("/usr/local/bin/etcd"));
+        assertTrue(host.read("/etc/etcd-aws/etcd.env").contains("ETCD_A="));
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void aSilentFailureIsNamed() {
+        host.on(RESTART, command -> new Result(1, "", ""));
+        setup.fails(upgrade, 1, "nothing was upgraded: the command failed without a message");
     }
 }

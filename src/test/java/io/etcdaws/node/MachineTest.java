@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.Machine.Access;
+import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,5 +81,13 @@ class MachineTest {
                 "cannot fetch https://***@files.invalid/a: denied",
                 assertThrows(IOException.class, () -> downloads.fetch(url, root.resolve("a")))
                         .getMessage());
+    }
+
+    @Test
+    void aCopyThatFailsWithOnlyAReasonNamesItsTarget(@TempDir Path unreadable) throws IOException {
+        Machine other = new FakeHost(unreadable).machine;
+        IOException failure =
+                assertThrows(IOException.class, () -> other.put("/target", unreadable, Machine.Access.PUBLIC));
+        assertEquals(other.path("/target") + ": Is a directory", failure.getMessage());
     }
 }

@@ -101,8 +101,9 @@ final class EtcdUpgrade {
 
     private CommandFailed notUpgraded(String reason) {
         host.say("putting the old version and settings of etcd back");
-        return Host.failure("nothing was upgraded: " + reason
-                + ". See journalctl -u etcd, and fix it before you upgrade another node");
+        return Host.failure(
+                "nothing was upgraded: " + (reason.isEmpty() ? "the command failed without a message" : reason)
+                        + ". See journalctl -u etcd, and fix it before you upgrade another node");
     }
 
     private String advice(Optional<EtcdVersion> oldVersion) {
@@ -131,7 +132,7 @@ final class EtcdUpgrade {
 
     /** The files of this run are back already. */
     private void startOld(Optional<EtcdVersion> oldVersion, WayBack back) throws IOException {
-        if (oldProgram.equals(Optional.of(Layout.PREVIOUS_ETCD))) {
+        if (oldProgram.equals(Optional.of(Layout.PREVIOUS_ETCD)) && !back.hasInherited(Layout.PREVIOUS_ETCD)) {
             String installed = RunningEtcd.installedPath(host);
             Files.deleteIfExists(host.path(Layout.ETCD_CHECKSUM));
             host.machine().put(installed, host.path(Layout.PREVIOUS_ETCD), Access.PROGRAM);

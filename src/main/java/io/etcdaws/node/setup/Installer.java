@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Turns the plan of {@code setup} into its list of changes. */
 final class Installer {
@@ -21,7 +23,7 @@ final class Installer {
     private final SetupPlan plan;
     private final SetupOptions options;
     private final EtcdUpgrade upgrade;
-    private final List<String> changed = new ArrayList<>();
+    private final Set<String> changed = new LinkedHashSet<>();
 
     Installer(Host host, SetupPlan plan) {
         this.host = host;
@@ -37,7 +39,7 @@ final class Installer {
 
     List<NodeChange> changes() {
         List<NodeChange> changes = new ArrayList<>();
-        changes.add(new NodeChange(List.of(), upgrade::begin));
+        changes.add(new NodeChange(List.of(), this::begin));
         plan.clock().forEach(clock -> changes.add(new NodeChange(clock.file().lines(), back -> setClock(clock, back))));
         plan.mount().ifPresent(mount -> changes.add(new DataVolume(host).mounting(mount)));
         changes.add(new NodeChange(List.of(), this::prepareDirectories));
@@ -72,6 +74,15 @@ final class Installer {
                         "signal " + signal + " when this node is ready",
                         back -> new StackReport(host, options).succeedWhenReady())));
         return changes;
+    }
+
+    private void begin(WayBack back) throws IOException {
+        upgrade.begin(back);
+        changed.addAll(back.resume());
+        if (plan.units().restartsPeriodicMode(changed)) {
+            // It may run with the settings from before or after the killed run.
+            back.afterwards(() -> host.systemd().require("--no-block", "try-restart", Units.PERIODIC));
+        }
     }
 
     private NodeChange writing(File file) {

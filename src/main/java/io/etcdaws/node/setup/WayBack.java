@@ -3,6 +3,8 @@ package io.etcdaws.node.setup;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.etcdaws.files.FileErrors;
+import io.etcdaws.node.setup.RunRecord.Kind;
+import io.etcdaws.rules.setup.Rollback;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,6 +44,9 @@ final class WayBack implements Closeable {
     private final Deque<Reversal> reversals = new ArrayDeque<>();
     private final List<Reversal> afterwards = new ArrayList<>();
     private final Set<Path> spares = new HashSet<>();
+    private final Set<String> inherited = new HashSet<>();
+    private final RunRecord record;
+    private boolean resumed;
     private Veto veto = Optional::empty;
     private boolean givenUp;
 
@@ -49,6 +54,7 @@ final class WayBack implements Closeable {
     WayBack(Host host, List<String> lasting) throws IOException {
         this.host = host;
         this.lasting = lasting;
+        record = new RunRecord(host);
         lock = FileChannel.open(
                 host.path(LOCK),
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS),
@@ -57,6 +63,83 @@ final class WayBack implements Closeable {
             lock.close();
             throw new IOException("another etcd-aws setup is running. Wait for its end; nothing was changed");
         }
+    }
+
+    /** Comes first. Takes over what killed runs have left, and returns the files that they have changed. */
+    Set<String> resume() throws IOException {
+        long process = host.systemd().etcdProcess();
+        String etcd = host.machine()
+                        .read("/proc/sys/kernel/random/boot_id")
+                        .orElse("")
+                        .strip() + " " + process;
+        List<RunRecord.Entry> entries = record.read();
+        boolean sameEtcd = process != 0
+                && entries.stream()
+                        .allMatch(it -> it.kind() != Kind.ETCD || it.value().equals(etcd));
+        record.add(Kind.ETCD, etcd);
+        Set<String> changed = new LinkedHashSet<>();
+        Set<String> returning = new HashSet<>();
+        for (RunRecord.Entry entry : entries) {
+            if (entry.kind() == Kind.ETCD) {
+                continue;
+            }
+            Path path = host.path(entry.value());
+            boolean differs = hasChanged(entry.kind(), path);
+            if (differs) {
+                changed.add(entry.value());
+            }
+            if (Rollback.returnsAfterKill(entry.value(), sameEtcd)) {
+                returning.add(entry.value());
+            } else {
+                if (differs && entry.kind() == Kind.KEPT) {
+                    record.add(Kind.CHANGED, path);
+                }
+                Files.deleteIfExists(spareOf(path));
+            }
+        }
+        entries.stream().filter(entry -> returning.contains(entry.value())).forEach(this::inherit);
+        changed.stream().filter(returning::contains).forEach(inherited::add);
+        resumed = true;
+        if (!entries.isEmpty()) {
+            host.say("continuing a run that was killed");
+            cannotUndo(
+                    sameEtcd
+                            ? "what a killed run did besides programs and settings"
+                            : "all changes of a killed run, which etcd may have used");
+        }
+        return changed;
+    }
+
+    private static boolean hasChanged(Kind kind, Path path) throws IOException {
+        Path spare = spareOf(path);
+        return Files.isRegularFile(path, NOFOLLOW_LINKS)
+                && (kind != Kind.KEPT
+                        || (Files.isRegularFile(spare, NOFOLLOW_LINKS) && Files.mismatch(spare, path) >= 0));
+    }
+
+    private void inherit(RunRecord.Entry entry) {
+        Path path = host.path(entry.value());
+        if (entry.kind() == Kind.NEW) {
+            add(() -> Files.deleteIfExists(path));
+        } else if (Files.exists(spareOf(path), NOFOLLOW_LINKS) && spares.add(spareOf(path))) {
+            add(() -> putBack(path));
+        }
+    }
+
+    /** Whether going back undoes a killed run's change of this file. */
+    boolean hasInherited(String file) {
+        return inherited.contains(file);
+    }
+
+    private static Path spareOf(Path path) {
+        return path.resolveSibling("." + path.getFileName() + ".before-setup");
+    }
+
+    private void putBack(Path path) throws IOException {
+        Path spare = spareOf(path);
+        spares.remove(spare); // If the move fails, the operator needs it.
+        Files.move(spare, path, StandardCopyOption.ATOMIC_MOVE);
+        Files.deleteIfExists(spare);
     }
 
     /** The last one runs first. */
@@ -98,21 +181,19 @@ final class WayBack implements Closeable {
             if (!Files.exists(parent, NOFOLLOW_LINKS)) {
                 keep(parent);
             }
+            record.add(Kind.NEW, path);
             add(() -> Files.deleteIfExists(path));
             return;
         }
         if (!Files.isSymbolicLink(path)) {
             keepAccess(path);
         }
-        Path spare = path.resolveSibling("." + path.getFileName() + ".before-setup");
+        Path spare = spareOf(path);
         if (!Files.isDirectory(path, NOFOLLOW_LINKS) && spares.add(spare)) {
             Files.deleteIfExists(spare);
+            record.add(Kind.KEPT, path);
             Files.createLink(spare, path);
-            add(() -> {
-                spares.remove(spare); // If the move fails, the operator needs it.
-                Files.move(spare, path, StandardCopyOption.ATOMIC_MOVE);
-                Files.deleteIfExists(spare);
-            });
+            add(() -> putBack(path));
         }
     }
 
@@ -120,7 +201,7 @@ final class WayBack implements Closeable {
         for (String name : List.of("unix:mode", "unix:uid", "unix:gid")) {
             Object value = Files.getAttribute(path, name);
             add(() -> {
-                if (!value.equals(Files.getAttribute(path, name))) {
+                if (Files.exists(path) && !value.equals(Files.getAttribute(path, name))) {
                     Files.setAttribute(path, name, value, NOFOLLOW_LINKS);
                 }
             });
@@ -141,17 +222,19 @@ final class WayBack implements Closeable {
             return "The changes stay" + (all.isEmpty() ? "" : ": " + String.join(", ", all)) + ". " + advice.get();
         }
         host.say("undoing the changes of this run");
+        List<Path> occupied = new ArrayList<>();
         Set<String> failures = new LinkedHashSet<>();
         for (Reversal reversal :
                 Stream.concat(reversals.stream(), afterwards.stream()).toList()) {
             try {
                 reversal.run();
             } catch (DirectoryNotEmptyException e) {
-                cannotUndo("the directory " + e.getFile());
+                occupied.add(Path.of(e.getFile()));
             } catch (IOException e) {
                 failures.add(FileErrors.describe(e));
             }
         }
+        occupied.stream().filter(Files::exists).forEach(directory -> cannotUndo("the directory " + directory));
         String except = lasting.isEmpty() ? "" : ", except for " + String.join(" and ", new LinkedHashSet<>(lasting));
         return failures.isEmpty()
                 ? "This node is as it was before" + except + ". " + GO_ON
@@ -162,6 +245,9 @@ final class WayBack implements Closeable {
     @Override
     public void close() throws IOException {
         try (lock) {
+            if (resumed && lock.isOpen()) {
+                record.delete();
+            }
             spares.forEach(spare -> spare.toFile().delete());
             spares.clear();
         }

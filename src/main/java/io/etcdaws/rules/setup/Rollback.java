@@ -71,4 +71,16 @@ public final class Rollback {
                 + old.map(it -> "etcd " + it).orElse("the old minor version")
                 + ", run etcd-aws setup --again --etcd OLD" + thenRestart + ". If none does, " + restore;
     }
+
+    /**
+     * Whether a run that fails also puts back a file that a killed one has changed. Only programs and settings return: a timer may have
+     * renewed the certificates since, and mounts and the state of units are not recorded.
+     *
+     * @param sameEtcd whether one process of etcd has run since before the killed run
+     */
+    public static boolean returnsAfterKill(String file, boolean sameEtcd) {
+        return sameEtcd
+                && List.of(Layout.CONFIGURATION, Layout.BINARIES, Layout.PROGRAM)
+                        .contains(file.substring(0, file.lastIndexOf('/')));
+    }
 }
