@@ -106,7 +106,14 @@ class RestoreTest {
                 new EtcdData(data, EtcdData.Origin.SETTING, Optional.empty()),
                 Samples.policy(Role.MEMBER, false));
         Request request = new Request(
-                source, SnapshotLocations.parse(source), until, Optional.empty(), replace, acceptsLoss, true, TIMEOUT);
+                source,
+                SnapshotLocations.parseArgument(source),
+                until,
+                Optional.empty(),
+                replace,
+                acceptsLoss,
+                true,
+                TIMEOUT);
         try (Restore restore = new Restore(site, new EtcdTool(directory.resolve("etcdutl")), target, request)) {
             RestorePlan plan = restore.plan();
             if (dryRun) {
