@@ -13,6 +13,7 @@ import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.SnapshotPoint;
 import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.rules.doctor.Checkup.Stored;
+import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public record BackupFacts(
                         newest,
                         Optional.empty(),
                         snapshots.failedDrill()),
-                drilled.map(SnapshotId::at),
+                drilled.map(id -> snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at())),
                 snapshots.earlier(serving, seen.tag(), now),
                 newest.isPresent() && settings.changes().interval().isPresent()
                         ? recording.of(snapshots, newest.get().id().cluster())
