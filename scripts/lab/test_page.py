@@ -116,8 +116,13 @@ class PageTest(unittest.TestCase):
         address = re.findall(r"127\.\d+\.0\.\d+", self.sandbox.text())[0]
         self.sandbox.browser.open(f"http://{address}:2378/")
         self.addCleanup(self.sandbox.browser.open, self.sandbox.url)
-        # A node also checks the disk, which may be slow or full on the machine of this test.
-        self.sandbox.wait(lambda: re.search("(Healthy|Serving, but needs attention): 3 of 3 voters, one can fail", self.sandbox.text()))
-        problems = '[...document.querySelectorAll("#problems > li")].map((item) => item.innerText)'
-        self.sandbox.wait(lambda: all("disk" in problem for problem in self.sandbox.browser.run(problems)))
+
+        def all_is_well() -> bool:
+            # In one look, because a page whose checks have not run yet lists no problem either.
+            text, *problems = self.sandbox.browser.run('[document.body, ...document.querySelectorAll("#problems > li")].map((it) => it.innerText)')
+            verdict = "Serving, but needs attention" if problems else "Healthy"
+            # A node also checks the disk, which may be slow or full on the machine of this test.
+            return f"{verdict}: 3 of 3 voters, one can fail" in text and all("disk" in problem for problem in problems)
+
+        self.sandbox.wait(all_is_well)
         self.assertEqual([], self.sandbox.browser.find("button"), "a node's page changes nothing")

@@ -1,16 +1,20 @@
 package io.etcdaws.jobs;
 
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.SnapshotId;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.SnapshotListing;
+import io.etcdaws.rules.backup.SnapshotTurn;
 import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -20,25 +24,45 @@ import org.slf4j.LoggerFactory;
 /**
  * Tries a restore once a week, on whichever node saves a snapshot then: so the cluster still has the history to compare with. After each
  * listing of the snapshots, it reads how the last drill of any node has ended.
+ *
+ * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
+ * first in the {@link SnapshotTurn} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
  */
 record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(DrillJob.class);
 
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofDays(1);
+    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
     private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
 
     /**
      * The state.
      *
      * @param handled the last snapshot of this node that was drilled, or needed no drill
+     * @param repeat present while the store has no good drill
      */
     record State(
             SnapshotListing listing,
             Optional<Snapshot> handled,
             Instant nextAttempt,
             Optional<String> failure,
-            Optional<Skip> skip) {}
+            Optional<Skip> skip,
+            Optional<Repeat> repeat) {
+        Optional<Instant> askedForSnapshotAt() {
+            return repeat.flatMap(Repeat::askedForSnapshotAt);
+        }
+    }
+
+    /** When the first drill is tried again. The pause doubles each time. */
+    record Repeat(Instant since, Duration pause, Optional<Instant> askedForSnapshotAt) {
+        Repeat next(Instant now, boolean asksForSnapshot) {
+            return new Repeat(
+                    now,
+                    Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
+                    Optional.of(now).filter(any -> asksForSnapshot));
+        }
+    }
 
     /**
      * The last drill of this node was skipped.
@@ -50,7 +74,13 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
 
     @Override
     public State initial() {
-        return new State(SnapshotListing.NONE, Optional.empty(), Instant.MIN, Optional.empty(), Optional.empty());
+        return new State(
+                SnapshotListing.NONE,
+                Optional.empty(),
+                Instant.MIN,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Override
@@ -60,11 +90,66 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
+        Duration deadline = BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY);
         return occasion.stateOf(SnapshotJob.State.class)
-                .filter(it -> !it.missing() && !it.listing().equals(state.listing()))
-                .map(it -> new Work<>(
-                        BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
-                        () -> check(state, it, occasion)));
+                .filter(it -> !it.missing())
+                .flatMap(it -> it.listing().equals(state.listing())
+                        ? Work.when(
+                                it.problem().isEmpty() && isRepeatDue(state, occasion),
+                                deadline,
+                                () -> repeat(state, it, occasion))
+                        : Optional.of(new Work<>(deadline, () -> check(state, it, occasion))));
+    }
+
+    /** The other nodes only look whether their condition has ended. */
+    private boolean isRepeatDue(State state, Occasion occasion) {
+        return occasion.fresh()
+                && state.repeat()
+                        .filter(it -> occasion.hasReached(it.since().plus(it.pause())))
+                        .isPresent()
+                && (isFirst(occasion) || !conditions(state).isEmpty());
+    }
+
+    private static boolean isFirst(Occasion occasion) {
+        SnapshotTurn turn = SnapshotTurn.of(occasion.seen(), occasion.agreement());
+        return turn.eligible() && turn.rank() == 0;
+    }
+
+    private UnaryOperator<State> repeat(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
+        Snapshots snapshots = parts.store().snapshots(occasion.seen());
+        Optional<Snapshot> newest = Optional.empty();
+        if (isFirst(occasion) && snapshots.lastDrilled().isEmpty()) {
+            ClusterId cluster =
+                    SeenCluster.in(occasion.seen()).orElseThrow().view().id();
+            newest = snapshots
+                    .newest(cluster, occasion.wallClock().plus(latest.listing().ahead()))
+                    .flatMap(snapshots::readable);
+        }
+        Optional<String> own = Optional.empty();
+        Optional<Skip> skip = before.skip();
+        boolean asks = false;
+        if (newest.isPresent()) {
+            try {
+                own = drill(snapshots, newest.get(), occasion.seen());
+            } catch (Drill.NotCompared e) {
+                asks = true;
+            } catch (Drill.Skipped e) {
+                skip = Optional.of(new Skip(String.valueOf(e.getMessage()), Optional.empty(), true));
+            }
+        }
+        boolean proven = snapshots.lastDrilled().isPresent();
+        Optional<String> noted = snapshots.failedDrill();
+        State after = new State(
+                before.listing(),
+                before.handled(),
+                asks ? Instant.MIN : before.nextAttempt(),
+                noted.isPresent() ? noted : own,
+                proven ? Optional.empty() : skip,
+                proven
+                        ? Optional.empty()
+                        : Optional.of(
+                                before.repeat().orElseThrow().next(parts.clock().instant(), asks)));
+        return state -> after;
     }
 
     private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
@@ -84,14 +169,22 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
                 own = drill(snapshots, saved.get(), occasion.seen());
                 skip = Optional.empty();
             } catch (Drill.Skipped e) {
-                log.info("the drill has not proven snapshot {}: {}", saved.get().id(), e.getMessage());
                 boolean lasts = skip.isPresent() || !(e instanceof Drill.NotCompared);
                 skip = Optional.of(new Skip(String.valueOf(e.getMessage()), snapshots.lastDrilled(), lasts));
             }
         }
         Optional<String> noted = snapshots.failedDrill();
         Instant next = drills ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
-        State after = new State(latest.listing(), saved, next, noted.isPresent() ? noted : own, skip);
+        Optional<Repeat> repeat = snapshots.lastDrilled().isPresent()
+                ? Optional.empty()
+                : Optional.of(new Repeat(
+                        before.repeat()
+                                .filter(any -> !drills)
+                                .map(Repeat::since)
+                                .orElseGet(parts.clock()::instant),
+                        before.repeat().map(Repeat::pause).orElse(FIRST_PAUSE),
+                        Optional.empty()));
+        State after = new State(latest.listing(), saved, next, noted.isPresent() ? noted : own, skip, repeat);
         return state -> after;
     }
 
@@ -105,6 +198,9 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
     private Optional<String> drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws Drill.Skipped {
         try {
             log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
+        } catch (Drill.Skipped e) {
+            log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());
+            throw e;
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
             return Optional.of(snapshot.point() + ": " + JobFailure.reason(e));

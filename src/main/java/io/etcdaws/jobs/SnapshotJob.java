@@ -78,11 +78,17 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
         boolean marked = occasion.stateOf(MarkSuspectJob.State.class)
                 .filter(it -> !it.markedAt().isBefore(known.at()))
                 .isPresent();
+        boolean asked = drillAskedAt(occasion).filter(known.at()::isBefore).isPresent();
         boolean due = location().isPresent()
-                && occasion.hasReached(known.at().plus(retryAfter()))
                 && SeenCluster.in(occasion.seen()).isPresent()
-                && isDue(marked ? known.withoutNewest() : known, occasion);
-        return Work.when(due, STORE_DEADLINE, () -> look(known, occasion));
+                && (asked
+                        || (occasion.hasReached(known.at().plus(retryAfter()))
+                                && isDue(marked ? known.withoutNewest() : known, occasion)));
+        return Work.when(due, STORE_DEADLINE, () -> look(known, asked, occasion));
+    }
+
+    private static Optional<Instant> drillAskedAt(Occasion occasion) {
+        return occasion.stateOf(DrillJob.State.class).flatMap(DrillJob.State::askedForSnapshotAt);
     }
 
     private boolean isDue(SnapshotListing listing, Occasion occasion) {
@@ -97,12 +103,12 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
         return SeenCluster.in(occasion.seen()).orElseThrow().view().id();
     }
 
-    private UnaryOperator<State> look(SnapshotListing known, Occasion occasion) throws IOException {
+    private UnaryOperator<State> look(SnapshotListing known, boolean asked, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
         Instant ofStore =
                 snapshots.now(); // First, or the wait for a slow store would count as a difference of the clocks.
         SnapshotListing listing = list(snapshots, known, Duration.between(parts.wallClock(), ofStore), occasion);
-        return state -> isDue(listing, occasion) && turn(occasion).eligible()
+        return state -> (asked || isDue(listing, occasion)) && turn(occasion).eligible()
                 ? new State(listing, true, state.saved(), state.problem(), state.backups())
                 : succeeded(listing, state.saved(), occasion);
     }
@@ -126,7 +132,11 @@ record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
         Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
         Instant here = parts.clock().instant();
         Instant name = SnapshotTurn.lastDue(now, interval());
-        if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
+        boolean upToDate = known.isUpToDate(interval(), now.minus(known.ahead()));
+        if (upToDate && drillAskedAt(occasion).isPresent()) {
+            log.info("saving a snapshot for the first restore drill");
+            name = now;
+        } else if (upToDate) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"
                             + " because there was none for {}",

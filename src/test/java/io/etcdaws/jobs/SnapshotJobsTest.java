@@ -177,6 +177,50 @@ class SnapshotJobsTest {
     }
 
     @Test
+    void makesUpForTheFirstDrillOfANodeThatIsGone() throws IOException {
+        snapshots.saveFrom(() -> member(), now, now);
+        rounds(6, Duration.ofSeconds(10));
+        assertEquals(List.of(), drilled, "the node that saved it comes first");
+        rounds(10, Duration.ofMinutes(1));
+        assertEquals(List.of("c1/2026-01-01T121000Z"), drilled);
+        assertEquals(0, streams);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void savesANewSnapshotForTheFirstDrillIfTheNewestCannotBeCompared(boolean ofAnotherNode) throws IOException {
+        Instant first = now;
+        if (ofAnotherNode) {
+            snapshots.saveFrom(() -> member(), now, now);
+        }
+        jobs.drill = (in, snapshot, seen) -> {
+            if (snapshot.takenAt().equals(first)) {
+                throw new Drill.NotCompared("compacted");
+            }
+            return drill(in, snapshot, seen);
+        };
+        jobs.reload();
+        for (int i = 0; i < 60; i++) {
+            rounds(1, Duration.ofSeconds(10));
+            assertEquals(List.of(), jobs.kinds());
+        }
+        assertEquals(List.of("c1/2026-01-01T121110Z"), drilled);
+        assertEquals(2, snapshots.list().size());
+    }
+
+    @Test
+    void repeatsAFailedFirstDrillLessAndLessOften() {
+        canBeRestored = false;
+        rounds(15, Duration.ofMinutes(1));
+        assertEquals(4, drilled.size(), "after 0, 1, 3 and 7 minutes");
+        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        canBeRestored = true;
+        round();
+        assertEquals(List.of(), jobs.kinds());
+        assertEquals(1, streams);
+    }
+
+    @Test
     void triesARestoreOnceAWeek() throws IOException {
         rounds(30, Duration.ofHours(12));
 
