@@ -3,6 +3,7 @@ package io.etcdaws.commands;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.cli.Report;
+import io.etcdaws.rules.undo.Escapes;
 import io.etcdaws.rules.undo.HistoryEntry;
 import io.etcdaws.rules.undo.Selection;
 import io.etcdaws.undo.History;
@@ -51,15 +52,19 @@ final class HistoryReport implements History.Listener {
         }
     }
 
-    private static JsonObject json(HistoryEntry entry) {
+    static JsonObject json(HistoryEntry entry) {
         JsonObject json = new JsonObject();
         json.addProperty("revision", entry.revision());
         json.addProperty("lastRevision", entry.lastRevision());
         entry.at().ifPresent(at -> json.addProperty("at", TIME.format(at)));
-        json.addProperty(entry.keys() == 1 ? "key" : "prefix", entry.key().toString());
+        json.addProperty(
+                entry.keys() == 1 ? "key" : "prefix",
+                Escapes.inAscii(entry.key().toString()));
         json.addProperty("written", entry.written());
         json.addProperty("deleted", entry.deleted());
-        entry.value().flatMap(HistoryEntry.Value::text).ifPresent(text -> json.addProperty("value", text));
+        entry.value()
+                .flatMap(HistoryEntry.Value::text)
+                .ifPresent(text -> json.addProperty("value", Escapes.inAscii(text)));
         return json;
     }
 

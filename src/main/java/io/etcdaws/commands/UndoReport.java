@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.cli.Report;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.rules.undo.Escapes;
 import io.etcdaws.rules.undo.Treatment;
 import io.etcdaws.undo.Difference;
 import io.etcdaws.undo.Undo;
@@ -94,13 +95,13 @@ record UndoReport(Difference difference, long present) {
         return json;
     }
 
-    private static JsonObject group(long count, Stream<Difference.Listed> listed) {
+    static JsonObject group(long count, Stream<Difference.Listed> listed) {
         JsonArray keys = new JsonArray();
         listed.forEach(entry -> {
             JsonObject key = new JsonObject();
-            key.addProperty("key", entry.key().toString());
-            entry.now().ifPresent(it -> key.addProperty("now", it));
-            entry.then().ifPresent(it -> key.addProperty("then", it));
+            key.addProperty("key", Escapes.inAscii(entry.key().toString()));
+            entry.now().ifPresent(it -> key.addProperty("now", Escapes.inAscii(it)));
+            entry.then().ifPresent(it -> key.addProperty("then", Escapes.inAscii(it)));
             keys.add(key);
         });
         JsonObject group = new JsonObject();
@@ -117,7 +118,7 @@ record UndoReport(Difference difference, long present) {
         json.add("tooLarge", skipped(undo.tooLarge(), "too large for etcd's --max-request-bytes", lines));
         lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
         undo.revisionBefore().ifPresent(revision -> {
-            json.addProperty("wayBack", difference.wayBack(revision));
+            json.addProperty("wayBack", Escapes.inAscii(difference.wayBack(revision)));
             if (revision != present) {
                 lines.add("To undo this undo, run: " + difference.wayBack(revision));
             }

@@ -33,6 +33,15 @@ public final class Escapes {
         return escape(new String(value, ISO_8859_1), "");
     }
 
+    /** Also escapes what is only shown to people as it is. Programs read each character of JSON's keys and values as one byte. */
+    public static String inAscii(String escaped) {
+        StringBuilder text = new StringBuilder();
+        for (byte next : escaped.getBytes(UTF_8)) {
+            text.append(next < 0 ? ofValue(new byte[] {next}) : Character.toString(next));
+        }
+        return text.toString();
+    }
+
     static String escape(String bytes, String special) {
         StringBuilder text = new StringBuilder();
         for (int at = 0; at < bytes.length(); ) {
