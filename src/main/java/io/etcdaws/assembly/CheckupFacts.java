@@ -8,7 +8,6 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.CredentialsException;
-import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.etcd.MemberMetrics;
 import io.etcdaws.model.Address;
@@ -18,6 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Transition;
+import io.etcdaws.os.Threads;
 import io.etcdaws.rules.doctor.Checkup;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -33,28 +33,26 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Collects what a checkup needs besides the observation. Blocks. */
 public record CheckupFacts(Settings settings, ActorSystem<?> system, MaintenanceClient client) {
 
-    /** The conditions are those of periodic mode, if it answers. */
-    public Checkup.Facts of(Observation seen, BackupFacts backup, Optional<List<Condition>> open)
+    /** The conditions are those of periodic mode, if it answers. The patience is for the metrics of all members together. */
+    public Checkup.Facts of(Observation seen, BackupFacts backup, Optional<List<Condition>> open, Duration patience)
             throws CredentialsException {
         Map<Address, MemberMetrics> metrics = new HashMap<>();
         Map<MemberId, Set<MemberId>> connections = new HashMap<>();
         List<Duration> clocksOff = new ArrayList<>();
-        for (Map.Entry<Address, PeerState> peer : seen.peers().entrySet()) {
-            // A silent address would take the whole timeout.
-            if (peer.getValue() instanceof Serving serving) {
-                Optional<MemberMetrics> told = metrics(peer.getKey());
-                told.ifPresent(it -> {
-                    metrics.put(peer.getKey(), it);
-                    connections.put(serving.self(), it.connected());
-                });
-                if (!peer.getKey().equals(seen.self().address())) {
-                    told.flatMap(MemberMetrics::at).ifPresent(at -> clocksOff.add(Duration.between(at, Instant.now())));
-                }
+        for (Answer answer :
+                askAll(seen.peers(), at -> client.metrics(settings.etcd().endpoint(at)), patience)) {
+            metrics.put(answer.address(), answer.metrics());
+            connections.put(answer.member(), answer.metrics().connected());
+            if (!answer.address().equals(seen.self().address())) {
+                answer.metrics().at().ifPresent(at -> clocksOff.add(Duration.between(at, answer.receivedAt())));
             }
         }
         Map<String, Instant> certificates = new TreeMap<>();
@@ -101,14 +99,24 @@ public record CheckupFacts(Settings settings, ActorSystem<?> system, Maintenance
                 open);
     }
 
-    /** The metrics of the etcd at an address; empty if it does not report them. */
-    private Optional<MemberMetrics> metrics(Address address) {
-        try {
-            return Optional.of(
-                    EtcdException.await(client.metrics(settings.etcd().endpoint(address))));
-        } catch (EtcdException e) {
-            return Optional.empty();
-        }
+    record Answer(Address address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}
+
+    /** Asks the members that serve, all at once. Leaves out those that do not report their metrics in time. */
+    static List<Answer> askAll(
+            Map<Address, PeerState> peers, Function<Address, CompletionStage<MemberMetrics>> ask, Duration limit) {
+        List<CompletableFuture<Answer>> calls = new ArrayList<>();
+        peers.forEach((address, state) -> {
+            if (state instanceof Serving serving) {
+                calls.add(ask.apply(address)
+                        .thenApply(it -> new Answer(address, serving.self(), it, Instant.now()))
+                        .toCompletableFuture());
+            }
+        });
+        Threads.endsWithin(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), limit);
+        return calls.stream()
+                .filter(it -> it.isDone() && !it.isCompletedExceptionally())
+                .map(Threads::await)
+                .toList();
     }
 
     private OptionalDouble diskFree() {

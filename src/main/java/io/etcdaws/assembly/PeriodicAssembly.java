@@ -153,7 +153,12 @@ final class PeriodicAssembly implements JobReports {
                     return Checkup.of(
                             seen,
                             settings.policy(),
-                            new CheckupFacts(settings, system, client).of(seen, backup, Optional.empty()));
+                            new CheckupFacts(settings, system, client)
+                                    .of(
+                                            seen,
+                                            backup,
+                                            Optional.empty(),
+                                            settings.etcd().changeTimeout()));
                 })
                 .result());
         return new Assembly(

@@ -70,7 +70,11 @@ final class DoctorCommand implements Query {
                     new RecordingFacts(settings, cluster, Optional.of(seen))::of,
                     settings.policy().role() == Policy.Role.MEMBER);
             Checkup.Facts facts = cluster.checkupFacts()
-                    .of(seen, backup, PeriodicStatus.fetch(settings).flatMap(PeriodicStatus::open));
+                    .of(
+                            seen,
+                            backup,
+                            PeriodicStatus.fetch(settings).flatMap(PeriodicStatus::open),
+                            settings.etcd().changeTimeout());
             List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts));
             compareData(seen, cluster).ifPresent(compared -> {
                 checks.removeIf(earlier -> earlier.name().equals(compared.name()));

@@ -51,7 +51,12 @@ final class StatusCommand implements Query {
         Optional<PeriodicStatus> periodic = group.isPresent() ? Optional.empty() : PeriodicStatus.fetch(settings);
         RecordingFacts recording = new RecordingFacts(settings, cluster, Optional.of(seen));
         BackupFacts backup = new BackupFacts(settings, cluster::store, recording::briefly, false);
-        Checkup.Facts facts = cluster.checkupFacts().of(seen, backup, periodic.flatMap(PeriodicStatus::open));
+        Checkup.Facts facts = cluster.checkupFacts()
+                .of(
+                        seen,
+                        backup,
+                        periodic.flatMap(PeriodicStatus::open),
+                        settings.etcd().probeTimeout());
         return new StatusReport(seen, settings.policy(), facts).report();
     }
 
