@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -57,22 +56,8 @@ public record BackupFacts(
     }
 
     private static <T> T within(Duration limit, URI location, Callable<T> work) throws IOException {
-        Threads.Task<T> task = Threads.start("read-backup", work);
-        try {
-            if (!Threads.endsWithin(task.result(), limit)) {
-                throw new IOException(location + " did not answer within " + Describe.duration(limit));
-            }
-            return Threads.await(task.result());
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof IOException failure) {
-                throw failure;
-            }
-            throw e;
-        } finally {
-            if (!task.result().isDone()) {
-                task.cancel();
-            }
-        }
+        return Threads.within(
+                "read-backup", limit, location + " did not answer within " + Describe.duration(limit), work);
     }
 
     private Stored read(Observation seen, URI location, SnapshotStore store, Optional<SnapshotId> drilled)

@@ -28,8 +28,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +38,8 @@ record EarlierBackup(Session session) {
 
     /** A store that hangs must not delay a restore. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final String LATE = "the store has not listed their versions within " + PATIENCE.toSeconds() + " s";
 
     interface Reading<T> {
         T run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse;
@@ -97,7 +97,7 @@ record EarlierBackup(Session session) {
     /** Roles of earlier releases may not list versions, and some stores have none. A restore must work there, too. */
     private boolean isLatestKnownToBeLost() {
         try {
-            return inTime(this::isLatestLost);
+            return Threads.within("lost-files", PATIENCE, LATE, this::isLatestLost);
         } catch (IOException e) {
             session.terminal()
                     .errors()
@@ -118,24 +118,10 @@ record EarlierBackup(Session session) {
 
     private Optional<String> hint() {
         try {
-            return inTime(this::search);
+            return Threads.within("lost-files", PATIENCE, LATE, this::search);
         } catch (IOException e) {
             log.debug("cannot list the versions of the backup", e); // Older roles may not. doctor says so.
             return Optional.empty();
-        }
-    }
-
-    private static <T> T inTime(Callable<T> finding) throws IOException {
-        Threads.Task<T> search = Threads.start("lost-files", finding);
-        try {
-            if (!Threads.endsWithin(search.result(), PATIENCE)) {
-                throw new IOException("the store has not listed their versions within " + PATIENCE.toSeconds() + " s");
-            }
-            return search.result().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
-        } finally {
-            search.cancel();
         }
     }
 

@@ -1,9 +1,11 @@
 package io.etcdaws.os;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +78,28 @@ public final class Threads {
             return future.isDone();
         } catch (InterruptedException e) {
             throw cancelled();
+        }
+    }
+
+    /**
+     * Runs work that may hang on a thread of its own, and cancels it after the limit.
+     *
+     * @param late the message in that case
+     * @throws IOException also for each failure of the work
+     */
+    public static <T> T within(String name, Duration limit, String late, Callable<T> work) throws IOException {
+        Task<T> task = start(name, work);
+        try {
+            if (!endsWithin(task.result(), limit)) {
+                throw new IOException(late);
+            }
+            return await(task.result());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } finally {
+            if (!task.result().isDone()) {
+                task.cancel();
+            }
         }
     }
 
