@@ -21,10 +21,22 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DoctorCommandTest {
+    @Test
+    void theVerdictInJsonIsALevelAndAText() {
+        assertEquals(
+                "{\"level\":\"ok\",\"text\":\"Healthy: 3 of 3 voters, one can fail\"}",
+                DoctorCommand.report(ClusterVerdict.of(3, 3, 3, false), List.of())
+                        .json()
+                        .getAsJsonObject()
+                        .get("verdict")
+                        .toString());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "METADATA, metadata, enable the metadata service",

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page. */
-public record ClusterVerdict(Level level, String text) {
+public record ClusterVerdict(Level level, String state, String detail) {
     private static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String ASK_ANOTHER = ". Ask another node";
@@ -24,17 +24,21 @@ public record ClusterVerdict(Level level, String text) {
         DOWN
     }
 
+    public ClusterVerdict(Level level, String state) {
+        this(level, state, "");
+    }
+
     public static ClusterVerdict unknown(String why) {
-        return new ClusterVerdict(Level.PROBLEM, "Unknown: " + why);
+        return new ClusterVerdict(Level.PROBLEM, "Unknown", why);
     }
 
     /** What the members alone show. It is never OK. */
     public static ClusterVerdict of(Observation seen) {
         if (seen.clusters().isSeveral()) {
-            return new ClusterVerdict(Level.DOWN, "Split: the group has more than one cluster");
+            return new ClusterVerdict(Level.DOWN, "Split", "the group has more than one cluster");
         }
         if (seen.peers(Serving.class).anyMatch(it -> it.database().corrupt())) {
-            return new ClusterVerdict(Level.DOWN, "Not serving: etcd has raised the alarm CORRUPT");
+            return new ClusterVerdict(Level.DOWN, "Not serving", "etcd has raised the alarm CORRUPT");
         }
         Optional<ClusterView> view = seen.clusters().view();
         int voters = view.map(it -> it.voters().size()).orElse(0);
@@ -43,7 +47,7 @@ public record ClusterVerdict(Level level, String text) {
             return new ClusterVerdict(Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters");
         }
         if (view.filter(it -> mayBeIsolated(seen, it)).isPresent()) {
-            return new ClusterVerdict(Level.DOWN, "No quorum seen: this node reaches no other voter" + ASK_ANOTHER);
+            return new ClusterVerdict(Level.DOWN, "No quorum seen", "this node reaches no other voter" + ASK_ANOTHER);
         }
         if (voters > 0) {
             return of(
@@ -55,11 +59,9 @@ public record ClusterVerdict(Level level, String text) {
         if (view.isEmpty() && seen.tag().filter(tag -> !tag.forming()).isEmpty() && !seen.reachesNoOther()) {
             return NO_CLUSTER;
         }
-        return new ClusterVerdict(
-                Level.DOWN,
-                seen.reachesNoOther()
-                        ? "Unknown: this node reaches no other node" + ASK_ANOTHER
-                        : "No working cluster found");
+        return seen.reachesNoOther()
+                ? new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER)
+                : new ClusterVerdict(Level.DOWN, "No working cluster found");
     }
 
     /**
@@ -77,21 +79,21 @@ public record ClusterVerdict(Level level, String text) {
         }
         if (spare < 0) {
             return new ClusterVerdict(
-                    Level.DOWN, "No quorum: etcd needs " + quorum + " of its " + Describe.count(voters, "voter"));
+                    Level.DOWN, "No quorum", "etcd needs " + quorum + " of its " + Describe.count(voters, "voter"));
         }
         if (full) {
-            return new ClusterVerdict(Level.DOWN, "Read-only: the database is full");
+            return new ClusterVerdict(Level.DOWN, "Read-only", "the database is full");
         }
         String count = healthy + " of " + Describe.count(voters, "voter");
         String left = ", " + (spare < NUMBERS.size() ? NUMBERS.get(spare) : "" + spare) + " can fail";
         if (healthy < voters) {
-            return new ClusterVerdict(Level.PROBLEM, "Degraded: " + count + " healthy" + left);
+            return new ClusterVerdict(Level.PROBLEM, "Degraded", count + " healthy" + left);
         }
         if (voters < wanted) {
             return new ClusterVerdict(
-                    Level.PROBLEM, "Incomplete: " + voters + " of " + wanted + " voters have joined" + left);
+                    Level.PROBLEM, "Incomplete", voters + " of " + wanted + " voters have joined" + left);
         }
-        return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving: " + count + left);
+        return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving", count + left);
     }
 
     private static boolean mayBeIsolated(Observation seen, ClusterView view) {
@@ -116,15 +118,15 @@ public record ClusterVerdict(Level level, String text) {
             return this;
         }
         if (problem) {
-            return as(Level.PROBLEM, "Serving, but needs attention");
+            return new ClusterVerdict(Level.PROBLEM, "Serving, but needs attention", detail);
         }
         return warning || level == Level.WARNING
-                ? as(Level.WARNING, "Serving, with a warning")
-                : as(Level.OK, "Healthy");
+                ? new ClusterVerdict(Level.WARNING, "Serving, with a warning", detail)
+                : new ClusterVerdict(Level.OK, "Healthy", detail);
     }
 
-    private ClusterVerdict as(Level next, String state) {
-        return new ClusterVerdict(next, state + text.substring(text.indexOf(':')));
+    public String text() {
+        return detail.isEmpty() ? state : state + ": " + detail;
     }
 
     /** Whether it is worse than a warning. */
