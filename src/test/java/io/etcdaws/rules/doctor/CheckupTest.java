@@ -218,10 +218,14 @@ class CheckupTest {
         assertFails(scene().data("without-log"), "data: if etcd keeps its");
         assertFails(scene().data("member 9 of c1"), "data: set etcd.data-dir to the");
         assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
-        assertFails(scene().peer("b", "serving version 3.6.7 no-space"), "database: delete keys that are");
+        assertFails(
+                scene().peer("b", "serving version 3.6.7 no-space"),
+                "cluster: correct the other problems",
+                "database: delete keys that are");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
         assertFails(
                 scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),
+                "cluster: correct the other problems",
                 "database: nothing at first; periodic");
         quota = 110_000_000;
         assertFails(scene(), "database: etcd-aws defrag. If that");
