@@ -90,15 +90,13 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
 
     @Override
     public Optional<Work<State>> due(State state, Occasion occasion) {
-        Duration deadline = BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY);
         return occasion.stateOf(SnapshotJob.State.class)
-                .filter(it -> !it.missing())
-                .flatMap(it -> it.listing().equals(state.listing())
-                        ? Work.when(
-                                it.problem().isEmpty() && isRepeatDue(state, occasion),
-                                deadline,
-                                () -> repeat(state, it, occasion))
-                        : Optional.of(new Work<>(deadline, () -> check(state, it, occasion))));
+                .filter(it -> !it.missing()
+                        && (!it.listing().equals(state.listing())
+                                || (it.problem().isEmpty() && isRepeatDue(state, occasion))))
+                .map(it -> new Work<>(
+                        BackupJob.copyDeadline(occasion.seen()).plus(FOR_THE_REPLAY),
+                        () -> check(state, it, occasion)));
     }
 
     /** The other nodes only look whether their condition has ended. */
@@ -115,76 +113,52 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
         return turn.eligible() && turn.rank() == 0;
     }
 
-    private UnaryOperator<State> repeat(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
+    private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
         Snapshots snapshots = parts.store().snapshots(occasion.seen());
-        Optional<Snapshot> newest = Optional.empty();
-        if (isFirst(occasion) && snapshots.lastDrilled().isEmpty()) {
+        Optional<SnapshotId> drilled = snapshots.lastDrilled();
+        Optional<Snapshot> chosen = latest.saved()
+                .filter(it -> !latest.saved().equals(before.handled())
+                        && occasion.hasReached(before.nextAttempt())
+                        && !isRecent(drilled, it.takenAt()));
+        Instant next = chosen.isPresent() ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
+        boolean repeats = chosen.isEmpty() && isRepeatDue(before, occasion);
+        if (repeats && drilled.isEmpty() && isFirst(occasion)) {
             ClusterId cluster =
                     SeenCluster.in(occasion.seen()).orElseThrow().view().id();
-            newest = snapshots
+            chosen = snapshots
                     .newest(cluster, occasion.wallClock().plus(latest.listing().ahead()))
                     .flatMap(snapshots::readable);
         }
+        Optional<Skip> skip = before.skip().filter(it -> it.drilled().equals(drilled));
         Optional<String> own = Optional.empty();
-        Optional<Skip> skip = before.skip();
         boolean asks = false;
-        if (newest.isPresent()) {
+        if (chosen.isPresent()) {
             try {
-                own = drill(snapshots, newest.get(), occasion.seen());
-            } catch (Drill.NotCompared e) {
-                asks = true;
-            } catch (Drill.Skipped e) {
-                skip = Optional.of(new Skip(String.valueOf(e.getMessage()), Optional.empty(), true));
-            }
-        }
-        boolean proven = snapshots.lastDrilled().isPresent();
-        Optional<String> noted = snapshots.failedDrill();
-        State after = new State(
-                before.listing(),
-                before.handled(),
-                asks ? Instant.MIN : before.nextAttempt(),
-                noted.isPresent() ? noted : own,
-                proven ? Optional.empty() : skip,
-                proven
-                        ? Optional.empty()
-                        : Optional.of(
-                                before.repeat().orElseThrow().next(parts.clock().instant(), asks)));
-        return state -> after;
-    }
-
-    private UnaryOperator<State> check(State before, SnapshotJob.State latest, Occasion occasion) throws IOException {
-        Snapshots snapshots = parts.store().snapshots(occasion.seen());
-        Optional<Snapshot> saved = latest.saved();
-        boolean drills = saved.isPresent()
-                && !saved.equals(before.handled())
-                && occasion.hasReached(before.nextAttempt())
-                && !isRecent(snapshots.lastDrilled(), saved.get().takenAt());
-        Optional<Skip> skip = before.skip();
-        if (skip.isPresent() && !skip.get().drilled().equals(snapshots.lastDrilled())) {
-            skip = Optional.empty();
-        }
-        Optional<String> own = Optional.empty();
-        if (drills) {
-            try {
-                own = drill(snapshots, saved.get(), occasion.seen());
+                own = drill(snapshots, chosen.get(), occasion.seen());
                 skip = Optional.empty();
             } catch (Drill.Skipped e) {
+                log.info(
+                        "the drill has not proven snapshot {}: {}", chosen.get().id(), e.getMessage());
+                asks = repeats && e instanceof Drill.NotCompared;
                 boolean lasts = skip.isPresent() || !(e instanceof Drill.NotCompared);
-                skip = Optional.of(new Skip(String.valueOf(e.getMessage()), snapshots.lastDrilled(), lasts));
+                skip = asks ? skip : Optional.of(new Skip(String.valueOf(e.getMessage()), drilled, lasts));
             }
         }
+        Optional<Repeat> repeat = Optional.empty();
+        if (drilled.isEmpty() && snapshots.lastDrilled().isEmpty()) {
+            Instant now = parts.clock().instant();
+            Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
+            repeat = Optional.of(
+                    repeats ? planned.next(now, asks) : new Repeat(planned.since(), planned.pause(), Optional.empty()));
+        }
         Optional<String> noted = snapshots.failedDrill();
-        Instant next = drills ? occasion.now().plus(BETWEEN_ATTEMPTS) : before.nextAttempt();
-        Optional<Repeat> repeat = snapshots.lastDrilled().isPresent()
-                ? Optional.empty()
-                : Optional.of(new Repeat(
-                        before.repeat()
-                                .filter(any -> !drills)
-                                .map(Repeat::since)
-                                .orElseGet(parts.clock()::instant),
-                        before.repeat().map(Repeat::pause).orElse(FIRST_PAUSE),
-                        Optional.empty()));
-        State after = new State(latest.listing(), saved, next, noted.isPresent() ? noted : own, skip, repeat);
+        State after = new State(
+                latest.listing(),
+                latest.saved(),
+                asks ? Instant.MIN : next,
+                noted.isPresent() ? noted : own,
+                skip,
+                repeat);
         return state -> after;
     }
 
@@ -198,9 +172,7 @@ record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
     private Optional<String> drill(Snapshots snapshots, Snapshot snapshot, Observation seen) throws Drill.Skipped {
         try {
             log.info("{}", snapshots.drill(snapshot, parts.drill(), seen));
-        } catch (Drill.Skipped e) {
-            log.info("the drill has not proven snapshot {}: {}", snapshot.id(), e.getMessage());
-            throw e;
+
         } catch (IOException | RuntimeException e) {
             log.debug("the restore of snapshot {} in a drill has failed", snapshot.point(), e);
             return Optional.of(snapshot.point() + ": " + JobFailure.reason(e));
