@@ -261,7 +261,7 @@ public final class ClusterRecorder {
         return sightings.since(saved.revision());
     }
 
-    /** Saves all that the member has, before the process or its configuration ends. */
+    /** Saves all that the watch sends in time, before the process or its configuration ends. */
     public void finish(ChangeSource member, RecorderTurn turn) throws IOException {
         try {
             if (recording.isPresent() && !turn.differs()) {
@@ -281,6 +281,10 @@ public final class ClusterRecorder {
         Retry retry = Retry.within(FOR_LAST_CHANGES, Duration.ofMillis(10));
         while (watch.received() < last) {
             if (!retry.pause()) {
+                log.warn(
+                        "the recording ends at revision {} of {}. The next recorder saves the rest from etcd's history",
+                        watch.received(),
+                        last);
                 return;
             }
         }
