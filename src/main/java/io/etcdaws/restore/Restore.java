@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Restores a snapshot on this node as a new cluster, step by step:
@@ -204,31 +205,33 @@ public final class Restore implements Closeable {
     private ClusterId restore(RestorePlan.Begin plan) throws CommandFailed, IOException {
         Observation seen = requireMayBegin();
         if (!request.replace() && plan.choice().known().mayRecover(plan.data(), seen)) {
-            seen = awaitLoss(seen.now());
+            seen = awaitLoss();
         }
         Optional<ClusterTag> present = Restoring.presentTag(seen);
         if (present.isPresent()) {
             site.writeTag(present.get(), seen);
         }
-        ClusterId restored = claimWith(plan, seen);
+        saveReplaced(seen);
+        ClusterId restored = claimWith(plan);
         place(restored, seen.self());
         return restored;
     }
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
-    private Observation awaitLoss(Instant since) throws CommandFailed {
+    private Observation awaitLoss() throws CommandFailed {
+        Supplier<Duration> waited = site.stopwatch();
         site.say("Waiting " + Restoring.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = requireMayBegin();
-        while (!Restoring.isLost(since, seen)) {
-            pause(Instant.MAX, "");
+        while (!Restoring.isLost(waited.get())) {
+            site.sleep(PAUSE);
             seen = requireMayBegin();
         }
         return seen;
     }
 
-    /** Keeps the prepared data, and tags the group. */
-    private ClusterId claimWith(RestorePlan.Begin plan, Observation seen) throws CommandFailed, IOException {
-        saveReplaced(seen);
+    /** Keeps the prepared data, and tags the group. Until then, another restore may begin, and a member may get newer data. */
+    private ClusterId claimWith(RestorePlan.Begin plan) throws CommandFailed, IOException {
+        Observation seen = requireMayBegin();
         Optional<Candidate> newer = plan.choice().overtaking(plan.data(), () -> Survey.running(site, seen));
         if (newer.isPresent()) {
             throw new CommandFailed(
@@ -240,7 +243,7 @@ public final class Restore implements Closeable {
             ClusterId restored = data.begin(
                     plan.directory(), request.data(), plan.choice().wish().goesBack());
             site.say("The data is restored as cluster " + restored + ", and not in place yet");
-            claim(restored);
+            claim(restored, seen);
             return restored;
         } catch (CommandFailed | IOException | RuntimeException e) {
             data.cleanUp();
@@ -259,9 +262,7 @@ public final class Restore implements Closeable {
         }
     }
 
-    /** Tags the group. While the data was prepared, another restore may have begun. */
-    private void claim(ClusterId restored) throws CommandFailed {
-        Observation seen = requireMayBegin();
+    private void claim(ClusterId restored, Observation seen) throws CommandFailed {
         site.writeTag(Restoring.tag(restored, seen, request.replace()), seen);
     }
 
@@ -276,18 +277,18 @@ public final class Restore implements Closeable {
     }
 
     private void takeLock() throws CommandFailed {
-        Instant deadline = site.now().plus(request.timeout());
+        Supplier<Duration> waited = site.stopwatch();
         while (!site.tryLock()) {
             pause(
-                    deadline,
+                    waited.get(),
                     "another etcd-aws process on this node holds the lock. Run this again when it has finished");
         }
     }
 
     /** Waits until no other node can start the old cluster any more. */
     private void awaitOthers(ClusterId restored, Node self) throws CommandFailed, IOException {
-        Instant deadline = site.now().plus(request.timeout());
-        Instant tagged = site.now();
+        Supplier<Duration> waited = site.stopwatch();
+        Supplier<Duration> sinceTag = site.stopwatch();
         String told = "";
         Observation seen = observe();
         Restoring.Start start = Restoring.mayStart(restored, seen);
@@ -309,9 +310,9 @@ public final class Restore implements Closeable {
                     yield told;
                 }
                 case UNTAGGED -> {
-                    if (site.now().isAfter(tagged.plus(TIME_TO_SEE_TAG))) {
+                    if (sinceTag.get().compareTo(TIME_TO_SEE_TAG) > 0) {
                         cancelOrClaimAgain(restored, self); // Another node has cancelled it.
-                        tagged = site.now();
+                        sinceTag = site.stopwatch();
                     }
                     yield told;
                 }
@@ -321,7 +322,7 @@ public final class Restore implements Closeable {
                 told = open;
             }
             pause(
-                    deadline,
+                    waited.get(),
                     "a node can still start the old cluster. Gave up waiting for " + open
                             + ". On each node, run `systemctl restart etcd` or terminate the instance. Then run this command again");
             seen = observe();
@@ -333,7 +334,7 @@ public final class Restore implements Closeable {
 
     private void cancelOrClaimAgain(ClusterId restored, Node self) throws CommandFailed, IOException {
         if (request.replace()) {
-            claim(restored);
+            claim(restored, requireMayBegin());
             return;
         }
         data.putBack(self.id());
@@ -345,17 +346,17 @@ public final class Restore implements Closeable {
     }
 
     private void finish(ClusterId restored) throws CommandFailed, IOException {
-        Instant began = site.now();
+        Supplier<Duration> waited = site.stopwatch();
         boolean reminded = false;
         Observation seen = observe();
         while (!Restoring.servesHere(restored, seen)) {
             endOldAlarms(restored, seen);
-            if (!reminded && site.now().isAfter(began.plus(TIME_TO_START))) {
+            if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
                 site.say("etcd does not serve yet. If its unit does not run: systemctl start etcd");
                 reminded = true;
             }
             pause(
-                    began.plus(request.timeout()),
+                    waited.get(),
                     "etcd does not serve the restored data. If its unit does not run: systemctl start etcd. Otherwise see its log:"
                             + " journalctl -u etcd. Then run this command again");
             seen = observe();
@@ -374,8 +375,8 @@ public final class Restore implements Closeable {
         }
     }
 
-    private void pause(Instant deadline, String why) throws CommandFailed {
-        if (site.now().isAfter(deadline)) {
+    private void pause(Duration waited, String why) throws CommandFailed {
+        if (waited.compareTo(request.timeout()) > 0) {
             throw new CommandFailed(ExitCode.TIMED_OUT, why);
         }
         site.sleep(PAUSE);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** What a restore needs from AWS, the peers, this machine and the operator. All methods block. */
 public interface Site {
@@ -80,6 +81,11 @@ public interface Site {
 
     default Instant now() {
         return Instant.now();
+    }
+
+    /** Measures waits, because the wall clock may step. */
+    default Supplier<Duration> stopwatch() {
+        return Threads.stopwatch();
     }
 
     default void sleep(Duration time) {

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +52,7 @@ final class FakeSite implements Site {
     private boolean complete = true;
     private Instant now = Instant.now();
     private Instant clock = now;
+    private Duration passed = Duration.ZERO;
     String said = "";
     String tag = "c1";
     Optional<Snapshots> snapshots = Optional.empty();
@@ -90,6 +92,7 @@ final class FakeSite implements Site {
                 .inspect()
                 .directory();
         now = now.plusSeconds(20);
+        passed = passed.plusSeconds(20);
         Group group = new Group(
                 "etcd",
                 2,
@@ -216,7 +219,14 @@ final class FakeSite implements Site {
 
     @Override
     public void sleep(Duration time) {
+        passed = passed.plus(time);
         clock = clock.plus(time);
+    }
+
+    @Override
+    public Supplier<Duration> stopwatch() {
+        Duration start = passed;
+        return () -> passed.minus(start);
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(QuietLog.class)
 final class RestoreSimulationTest {
@@ -53,6 +54,30 @@ final class RestoreSimulationTest {
                         .filter(it -> it.matches(".* --(at|revision) \\S+ refuses: .*"))
                         .toList());
         assertTrue(lines.stream().anyMatch(it -> it.contains(" gives revision ")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {36, 38})
+    void theOldClusterGetsItsTimeToRecoverAlsoIfTheClockSteps(int jump) {
+        List<String> lines = answers(List.of(
+                new Step(30_000, Kind.TERMINATE, 1, 1),
+                new Step(30_000, Kind.TERMINATE, 1, 1),
+                new Step(40_000, Kind.RESTORE, 0, 2),
+                new Step(50_000, Kind.CLOCK_JUMP, 0, jump)));
+        double waited = secondOf("The data is restored", lines) - secondOf("in case the old cluster recovers", lines);
+        assertTrue(waited >= 15 && waited < 30, waited + " s");
+    }
+
+    @Test
+    void aRestoreRefusesIfItsMemberCatchesUpJustBeforeTheTag() {
+        List<String> lines =
+                answers(List.of(new Step(27_500, Kind.ISOLATE, 2, 20), new Step(41_600, Kind.RESTORE, 2, 17)));
+        assertTrue(lines.stream().anyMatch(it -> it.contains("has later changes than the plan showed")));
+    }
+
+    private static double secondOf(String text, List<String> lines) {
+        String line = lines.stream().filter(it -> it.contains(text)).findFirst().orElseThrow();
+        return Double.parseDouble(line.substring(0, line.indexOf('s')));
     }
 
     private static List<String> answers(List<Step> faults) {

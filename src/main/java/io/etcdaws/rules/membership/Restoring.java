@@ -232,8 +232,8 @@ public final class Restoring {
     }
 
     /** Whether a cluster without quorum has had the time to start, or to elect a leader, since it was first seen like that. */
-    public static boolean isLost(Instant since, Observation observation) {
-        return observation.hasPassed(RECOVERY, since);
+    public static boolean isLost(Duration waited) {
+        return waited.compareTo(RECOVERY) >= 0;
     }
 
     /** Old members that do not obey the group's tag, if they are a quorum. */

@@ -14,6 +14,7 @@ import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.rules.membership.Restoring.Start.Kind;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -175,9 +176,8 @@ class RestoringTest {
 
     @Test
     void aClusterIsLostOnlyWhenItHasHadTimeToRecover() {
-        Observation seen = scene("b").observation();
-        assertFalse(Restoring.isLost(seen.now().minusSeconds(14), seen));
-        assertTrue(Restoring.isLost(seen.now().minusSeconds(15), seen));
+        assertFalse(Restoring.isLost(Duration.ofSeconds(14)));
+        assertTrue(Restoring.isLost(Duration.ofSeconds(15)));
     }
 
     @Test
