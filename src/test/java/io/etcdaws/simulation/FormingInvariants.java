@@ -149,7 +149,10 @@ record FormingInvariants(Simulation world) {
                     || world.excuses(Excuse.UNTAGGED_DAMAGE, machine.hasData(it -> untaggable.contains(it.cluster)))
                     || world.excuses(Excuse.WRONG_AWS_ANSWER, omitted.contains(machine))
                     || world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, world.recovery.dataUnseen() && !serves)
-                    || world.excuses(Excuse.NO_PERIODIC_MODE, world.recovery.hiddenFromOneShots());
+                    || world.excuses(Excuse.NO_PERIODIC_MODE, world.recovery.hiddenFromOneShots())
+                    || world.excuses(
+                            Excuse.ONE_OF_TWO_GIVEN_UP,
+                            !serves && world.strays.stream().anyMatch(world.aws::isGivenUp));
         }
     }
 
@@ -163,9 +166,20 @@ record FormingInvariants(Simulation world) {
                     && write.reason().rule() == Rule.FORM_NEW_CLUSTER;
             Set<String> seen = seenBy.computeIfAbsent(program, any -> new HashSet<>());
             world.aws.tag.ifPresent(tag -> seen.removeAll(tag.replaced()));
-            if (forms && !seen.isEmpty()) {
+            if (forms
+                    && !seen.isEmpty()
+                    && !world.excuses(
+                            Excuse.ONE_OF_TWO_GIVEN_UP,
+                            world.aws.isTagged(tag -> !tag.replaced().isEmpty())
+                                    && seen.stream().allMatch(this::isStoppedStray))) {
                 throw violated(program + " forms a cluster though it has seen " + seen);
             }
+        }
+
+        private boolean isStoppedStray(String cluster) {
+            return world.strays.stream()
+                    .anyMatch(id ->
+                            id.toString().equals(cluster) && !world.etcd.anyProcess(it -> it.disk.cluster.equals(id)));
         }
 
         @Override

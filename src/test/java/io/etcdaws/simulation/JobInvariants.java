@@ -49,6 +49,7 @@ record JobInvariants(Simulation world) {
 
         private final Map<ClusterId, Long> written = new HashMap<>();
         private boolean caughtUp;
+        private boolean excused;
 
         @Override
         void acknowledged(Entry entry) {
@@ -69,15 +70,24 @@ record JobInvariants(Simulation world) {
             StoredBackup backup = new StoredBackup(world.store.files, cluster);
             boolean saved = backup.hasSnapshotWith(revision);
             caughtUp = saved && (!world.plan.has(Option.RECORDING) || backup.isRecordedUpTo(revision + 1));
-            if (!caughtUp && world.convergedFor() > SOON) {
+            boolean late = !caughtUp && world.convergedFor() > SOON;
+            excused = late && world.excuses(Excuse.ONLY_WRONG_DATA, isRightOnlyOutside(cluster));
+            if (late && !excused) {
                 throw violated(
                         (saved ? "nothing is recorded after revision " : "no snapshot has revision ") + revision);
             }
         }
 
+        private boolean isRightOnlyOutside(ClusterId cluster) {
+            List<SimulatedEtcd> right = world.etcd.processes().stream()
+                    .filter(it -> it.disk.cluster.equals(cluster) && it.disk.wrongValues == 0)
+                    .toList();
+            return !right.isEmpty() && right.stream().noneMatch(it -> it.machine.inGroup);
+        }
+
         @Override
         boolean isPending() {
-            return !caughtUp && world.plan.has(Option.SNAPSHOTS) && world.convergedFor() >= 0;
+            return !caughtUp && !excused && world.plan.has(Option.SNAPSHOTS) && world.convergedFor() >= 0;
         }
     }
 

@@ -33,7 +33,10 @@ record RebuildInvariants(Simulation world) {
 
     /** A rebuild never removes a member with good data, and so never sets that data aside. */
     final class GoodDataIsNeverGivenUp extends Invariant {
-        /** The members that had not compared their data yet while wrong values had a majority. */
+        /** For each member, those that had wrong values before it first compared its data. */
+        private final Map<MemberId, Set<MemberId>> wrongBefore = new HashMap<>();
+
+        /** The members for which those have become a majority. */
         private final Set<MemberId> unwarned = new HashSet<>();
 
         @Override
@@ -48,20 +51,29 @@ record RebuildInvariants(Simulation world) {
 
         /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
         private void noteWrongMajority(int wrong, ClusterState state) {
-            boolean wrongMajority = wrong != 0
-                    && state.hasQuorumOf(voter -> world.survivingDisks()
-                            .anyMatch(disk -> disk.self.equals(voter.id()) && disk.wrongValues == wrong));
-            if (wrongMajority) {
-                for (SimulatedInstance machine : world.machines()) {
-                    DataDisk data = machine.data;
-                    if (data != null
-                            && machine.witnesses
-                                    .filter(it -> it.of().member().equals(data.self))
-                                    .isEmpty()) {
-                        unwarned.add(data.self);
-                    }
+            if (wrong == 0) {
+                return;
+            }
+            List<MemberId> holders = world.survivingDisks()
+                    .filter(disk -> disk.wrongValues == wrong)
+                    .map(disk -> disk.self)
+                    .toList();
+            for (SimulatedInstance machine : world.machines()) {
+                DataDisk data = machine.data;
+                if (data != null
+                        && machine.witnesses
+                                .filter(it -> it.of().member().equals(data.self))
+                                .isEmpty()) {
+                    wrongBefore
+                            .computeIfAbsent(data.self, any -> new HashSet<>())
+                            .addAll(holders);
                 }
             }
+            wrongBefore.forEach((member, early) -> {
+                if (state.hasQuorumOf(voter -> holders.contains(voter.id()) && early.contains(voter.id()))) {
+                    unwarned.add(member);
+                }
+            });
         }
 
         @Override
