@@ -65,7 +65,7 @@ public final class History {
         if (recorded.isEmpty()) {
             note("there are no times, because "
                     + backup.map(it -> "no changes are recorded in " + it.changes())
-                            .orElse(Backup.NO_LOCATION));
+                            .orElse(Backup.NO_LOCATION) + ". So --since has no effect");
         }
         if (etcd.isPresent()) {
             listFromEtcd(

@@ -171,7 +171,7 @@ class UndoIT extends WholeProgramTest {
         requireLogin(node);
 
         String history = run(node, "history --prefix /a/").succeeded();
-        assertSays(history, "(there are no times, because", "revision 103  deleted 101 keys");
+        assertSays(history, "(there are no times, because", "--since has no effect", "revision 103  deleted 101 keys");
         assertSays(
                 run(node, lastCommandIn(history) + " --yes").succeeded(), "etcd's own history", "Put back 101 keys.");
         assertTrue(good.equals(etcdctl(node, "get --prefix /a/ --user root:secret")), "the keys differ");

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.doctor;
 
+import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Describe;
 import io.etcdaws.model.Observation;
@@ -56,7 +57,12 @@ public record ClusterVerdict(Level level, String state, String detail) {
                     seen.group().desiredInstances(),
                     view.orElseThrow().noSpace());
         }
-        if (view.isEmpty() && seen.tag().filter(tag -> !tag.forming()).isEmpty() && !seen.reachesNoOther()) {
+        boolean hasSilentMember =
+                seen.dataDirectory().identity().isPresent() && ClusterFinder.isUnresponsive(seen.ownEtcd());
+        if (view.isEmpty()
+                && !hasSilentMember
+                && seen.tag().filter(tag -> !tag.forming()).isEmpty()
+                && !seen.reachesNoOther()) {
             return NO_CLUSTER;
         }
         return seen.reachesNoOther()

@@ -148,6 +148,17 @@ class CheckupTest {
     }
 
     @Test
+    void aNodeWithDataHasHadAClusterAlsoIfNoTagNamesIt() {
+        Scene alone = Scene.of("a").nodes("a silent");
+        assertEquals(
+                "No cluster yet",
+                ClusterVerdict.of(alone.data("empty").observation()).text());
+        assertEquals(
+                "No working cluster found",
+                ClusterVerdict.of(alone.data("member 1 of c1").observation()).text());
+    }
+
+    @Test
     void aSingleVoterIsAWarning() {
         Scene alone = Scene.running("a", "a leader version 3.6.7").data("member 1 of c1");
         assertFails(alone);
