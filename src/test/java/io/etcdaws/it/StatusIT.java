@@ -95,6 +95,24 @@ class StatusIT extends WholeProgramTest {
                 "etcd-aws resume");
     }
 
+    @Test
+    void aClusterWhoseFirstSnapshotNobodyHasDrilledBecomesHealthyByItself() {
+        LabGroup group = groupOf(3).serving();
+        group.cloud().setHooks(true);
+        for (LabNode node : group.nodes()) {
+            node.knowingItsData()
+                    .with(LOCATION, "file://" + directory.resolve("backup"))
+                    .with("ETCD_AWS_SNAPSHOT_INTERVAL", "1d");
+            node.with("ETCD_AWS_MANAGEMENT_ADDRESS", node.address() + ":2378")
+                    .with("ETCD_AWS_RECONCILE_INTERVAL", "2s");
+        }
+        group.node(0).run("snapshot", "save").succeeded();
+        assertShows(10, group.node(0).run("status"), "no snapshot was ever restored in a drill");
+
+        group.nodes().forEach(node -> node.machine().periodic().enable());
+        awaitPage(group.node(0), HEALTHY);
+    }
+
     private static void awaitPage(LabNode node, String text) {
         Awaitility.await(text)
                 .pollInterval(Duration.ofMillis(500))
