@@ -2,6 +2,7 @@ package io.etcdaws.restore;
 
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
+import io.etcdaws.model.ClusterId;
 import io.etcdaws.model.Group;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
@@ -16,7 +17,6 @@ import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.backup.Moment;
 import io.etcdaws.rules.backup.UsersChoice;
-import io.etcdaws.rules.membership.Decision;
 import io.etcdaws.rules.membership.Restoring;
 import io.etcdaws.snapshot.Snapshot;
 import io.etcdaws.snapshot.Snapshots;
@@ -72,8 +72,7 @@ record RestorePlanner(
         Source source = chosen.source();
         DataChoice choice = chosen.choice();
         Survey survey = chosen.survey();
-        refuse(oldMembersOutside(source.candidate(), choice)
-                .map(it -> it.reason().why() + "; " + it.fix()));
+        checkMembersOutside(source.candidate(), choice);
         Preparation.Prepared prepared = prepare(source, choice, survey);
         List<String> lines = new ArrayList<>(List.of("Data to restore: " + prepared.data()));
         lines.addAll(prepared.findings());
@@ -212,11 +211,19 @@ record RestorePlanner(
         }
     }
 
-    private Optional<Decision.Refuse> oldMembersOutside(Candidate chosen, DataChoice choice) {
+    private void checkMembersOutside(Candidate chosen, DataChoice choice) throws CommandFailed {
         Map<Address, PeerState> answers = site.probe(choice.known().membersOf(chosen).stream()
                 .map(Candidate.KnownMember::address)
                 .collect(Collectors.toSet()));
-        return chosen.version().cluster().flatMap(old -> Restoring.mayReplace(old, answers, choice.seen()));
+        if (chosen.version().cluster().isEmpty()) {
+            return;
+        }
+        ClusterId old = chosen.version().cluster().get();
+        refuse(Restoring.mayReplace(old, answers, choice.seen())
+                .map(it -> it.reason().why() + "; " + it.fix()));
+        for (Address outside : Restoring.answeringOutside(old, answers, choice.seen())) {
+            refuse(choice.objection(chosen, outside, site.revision(outside).orElse(0)));
+        }
     }
 
     /** If the data cannot be used, the failure offers the next best. */

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.backup;
 
+import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceId;
@@ -217,8 +218,26 @@ public record DataChoice(Wish wish, KnownData known, Observation seen) {
                         .filter(it ->
                                 it.proven() && !(wish.goesBack() && wish.until().isLatest()))
                         .map(it -> it.why() + ". Check snapshot.location, and put that cluster's snapshots back"));
-        return why.map(it -> it + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS
-                + ", or run: " + commandFor(chosen));
+        return why.map(it -> withWayOut(it, chosen));
+    }
+
+    /** The same for a member of its cluster that was detached, or that is missing from an answer of AWS. */
+    public Optional<String> objection(Candidate chosen, Address outside, long revision) {
+        if (wish.isDeliberate()
+                || wish.acceptsLoss()
+                || revision <= chosen.version().revision()) {
+            return Optional.empty();
+        }
+        return Optional.of(withWayOut(
+                "newer data exists at " + outside + " (revision " + revision
+                        + "), but AWS lists no such instance in the group."
+                        + " If it is in the group, run this command again. Otherwise restore a snapshot of that member",
+                chosen));
+    }
+
+    private String withWayOut(String why, Candidate chosen) {
+        return why + ". Nothing was changed. To restore " + chosen + " anyway, add " + ACCEPT_LOSS + ", or run: "
+                + commandFor(chosen);
     }
 
     /** If there is no {@link #latest} data: why that may not be the whole truth. */

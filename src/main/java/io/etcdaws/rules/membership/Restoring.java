@@ -29,6 +29,7 @@ import io.etcdaws.rules.membership.Decision.Wait;
 import io.etcdaws.rules.membership.Decision.WriteTag;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -265,18 +266,25 @@ public final class Restoring {
      * @param members what answers where the snapshot's members were
      */
     public static Optional<Refuse> mayReplace(ClusterId old, Map<Address, PeerState> members, Observation observation) {
-        List<String> outside = members.entrySet().stream()
+        List<String> outside = answeringOutside(old, members, observation).stream()
+                .map(Address::toString)
+                .toList();
+        return outside.size() >= ClusterView.quorumOf(members.size())
+                ? Optional.of(outsideTheGroup(outside))
+                : Optional.empty();
+    }
+
+    /** Where members of that cluster answer, although AWS lists no instance of the group there. */
+    public static List<Address> answeringOutside(
+            ClusterId old, Map<Address, PeerState> members, Observation observation) {
+        return members.entrySet().stream()
                 .filter(member ->
                         member.getValue().reportedCluster().filter(old::equals).isPresent())
                 .filter(member -> !(member.getKey().isName() && servesInGroup(member.getValue(), observation)))
                 .map(Map.Entry::getKey)
                 .filter(address -> observation.group().findAt(address).isEmpty())
-                .map(Address::toString)
-                .sorted()
+                .sorted(Comparator.comparing(Address::toString))
                 .toList();
-        return outside.size() >= ClusterView.quorumOf(members.size())
-                ? Optional.of(outsideTheGroup(outside))
-                : Optional.empty();
     }
 
     /** A DNS name does not say which instance it is, but the member's id does. */

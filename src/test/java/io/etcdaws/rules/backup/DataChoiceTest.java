@@ -409,6 +409,17 @@ class DataChoiceTest {
     }
 
     @Test
+    void refusesToLoseTheNewerDataOfAMemberThatAwsDoesNotList() {
+        Candidate planned = withoutQuorum(1, 60);
+        Address outside = new Address("10.0.9.9");
+
+        assertEquals(Optional.empty(), choice().objection(planned, outside, 60));
+        assertTrue(choice().objection(planned, outside, 61).orElseThrow().contains("at 10.0.9.9 (revision 61)"));
+        acceptsLoss = true;
+        assertEquals(Optional.empty(), choice().objection(planned, outside, 61));
+    }
+
+    @Test
     void noticesChangesAfterThePlan() {
         Candidate planned = withoutQuorum(1, 60);
         DataChoice choice = choice();
