@@ -117,7 +117,10 @@ final class RestoreRun extends SimulatedSite {
     }
 
     private void places(DataDisk data) {
-        world.each(invariant -> invariant.restores(data.cluster, request.replace(), taggedAt));
+        // A run that finishes an interrupted one need not repeat its --replace.
+        boolean replace = request.replace()
+                || machine.unfinished.filter(Restore.Request::replace).isPresent();
+        world.each(invariant -> invariant.restores(data.cluster, replace, taggedAt));
         world.moments.placed(data);
     }
 
