@@ -217,6 +217,14 @@ record DataInvariants(Simulation world) {
     final class NeededDataStays extends Invariant {
         private final Set<ClusterId> served = new HashSet<>();
 
+        /** Also if every disk that knew it is lost. */
+        private final Map<ClusterId, ClusterState> lastCommitted = new HashMap<>();
+
+        @Override
+        void committed(SimulatedEtcd leader, Entry entry) {
+            lastCommitted.put(leader.disk.cluster, entry.state());
+        }
+
         @Override
         void ready(SimulatedEtcd process) {
             served.add(process.disk.cluster);
@@ -271,6 +279,12 @@ record DataInvariants(Simulation world) {
                     && state.find(data.self).isPresent()
                     && othersWithData(state, machine) < state.quorum()
                     && !excused.getAsBoolean()
+                    && !world.excuses(
+                            Excuse.MAJORITY_LOST,
+                            lastCommitted
+                                    .getOrDefault(data.cluster, state)
+                                    .find(data.self)
+                                    .isEmpty())
                     && !world.excuses(Excuse.ROLLED_BACK_DISK, data.rolledBack)
                     && !world.excusedBy.movedData(machine)
                     && !world.excusedBy.unseenDiskFault()) {

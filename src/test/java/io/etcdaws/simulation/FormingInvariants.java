@@ -39,6 +39,8 @@ record FormingInvariants(Simulation world) {
     final class OneCluster extends Invariant {
         private final Set<ClusterId> formed = new LinkedHashSet<>();
 
+        private final Set<ClusterId> servedOutside = new HashSet<>();
+
         /** Clusters whose data etcd found at startup but the program cannot read. */
         private final Set<ClusterId> unseen = new HashSet<>();
 
@@ -110,7 +112,11 @@ record FormingInvariants(Simulation world) {
         void ready(SimulatedEtcd process) {
             ClusterId id = process.disk.cluster;
             // A cluster on an instance outside the group does not belong to the group.
-            if (!world.isOfGroup(process) || !formed.add(id) || formed.size() == 1) {
+            if (!world.isOfGroup(process)) {
+                servedOutside.add(id);
+                return;
+            }
+            if (!formed.add(id) || formed.size() == 1) {
                 return;
             }
             Set<ClusterId> others = new HashSet<>(formed);
@@ -127,6 +133,8 @@ record FormingInvariants(Simulation world) {
                     (tagged && !excusesTag(others)) || !holders.stream().allMatch(this::excusesData);
             if (broken
                     && !world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, unseen.contains(id))
+                    && !world.excuses(
+                            Excuse.START_WITHOUT_ONCE, servedOutside.contains(id) && !world.plan.decidesStarts())
                     && !world.excusedBy.unseenDiskFault()) {
                 throw violated("cluster " + id + " has formed beside " + others
                         + (tagged ? ", which the group's tag names" : ", whose data are still there"));

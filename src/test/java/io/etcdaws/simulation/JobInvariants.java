@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.simulation.Plan.Option;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -129,7 +130,11 @@ record JobInvariants(Simulation world) {
                             || written.stream()
                                     .anyMatch(it ->
                                             it.cluster.equals(cluster) && it.revision == revision && it.at > begin));
-            if (needed && !world.excuses(Excuse.PRUNED_EARLY, world.store.steppedBack && !lost.contains(newest))) {
+            boolean suspect =
+                    file.endsWith(".json") && rest.containsKey(file.replaceFirst("([^/]+)\\.json$", "suspect-$1.txt"));
+            boolean looksOld = world.store.steppedBack
+                    || (suspect && world.store.clockAhead >= Duration.ofDays(1).toMillis());
+            if (needed && !world.excuses(Excuse.PRUNED_EARLY, looksOld && !lost.contains(newest))) {
                 throw violated("without " + file + ", the revisions " + lost + " cannot be restored");
             }
         }

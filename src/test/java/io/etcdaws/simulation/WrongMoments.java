@@ -20,7 +20,17 @@ record WrongMoments(Simulation world) {
                         .flatMap(it -> trueTimes(it.at()))
                         .anyMatch(at -> at.isAfter(time) && !at.isAfter(latest));
         return world.excuses(Excuse.WRITE_IN_TRANSIT, inTransit)
-                || world.excuses(Excuse.BOTH_CLOCKS_WRONG, world.store.wasAheadWithNode);
+                || world.excuses(Excuse.BOTH_CLOCKS_WRONG, world.store.wasAheadWithNode)
+                || (isLostEverywhere(write, answer) && world.excusedBy.rolledBackDisk());
+    }
+
+    private boolean isLostEverywhere(Done write, Answer answer) {
+        return stores(answer)
+                        .flatMap(it -> it.changes(write.cluster()))
+                        .noneMatch(it -> it.revision() == write.revision())
+                && world.leader()
+                        .filter(it -> it.state().keys().revision() < write.revision())
+                        .isPresent();
     }
 
     /** The recorder's clock may have been wrong. */
