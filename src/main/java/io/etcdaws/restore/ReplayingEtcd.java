@@ -49,11 +49,9 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
         try (ScratchProcess etcd = ScratchProcess.startToReplay(program, directory)) {
             if (message.isPresent()) {
                 etcd.await(
-                        () -> hasApplied(etcd.endpoint(), 0),
+                        () -> hasApplied(etcd.endpoint(), 1) && delivers(etcd.endpoint(), message.get()),
                         TIME_TO_APPLY,
                         "etcd does not start to replay the changes");
-                EtcdException.await(client.deliver(
-                        etcd.endpoint(), message.get().cluster(), message.get().file()));
                 Files.delete(message.get().file());
             }
             AtomicInteger polls = new AtomicInteger();
@@ -77,6 +75,19 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Repl
             return new Replay.Applied(reached, hash);
         } catch (EtcdException e) {
             throw new IOException("the etcd that replays the changes does not answer: " + e.getMessage(), e);
+        }
+    }
+
+    /** If another process has taken a port, the metrics were its own. Then this etcd ends, and is started again. */
+    private boolean delivers(Endpoint etcd, LogMessage message) {
+        try {
+            EtcdException.await(client.deliver(etcd, message.cluster(), message.file()));
+            return true;
+        } catch (EtcdException e) {
+            if (e.kind() != EtcdException.Kind.CONNECTION_REFUSED) {
+                throw e;
+            }
+            return false;
         }
     }
 
