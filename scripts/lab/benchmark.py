@@ -135,7 +135,7 @@ class Lab:
         address = f"127.{self.network}.255.1"
         self.start([
             os.environ["SEAWEEDFS"], "server", f"-dir={self.work}", f"-ip={address}", f"-ip.bind={address}", "-volume.max=40",
-            "-master.volumeSizeLimitMB=1000", "-s3", "-s3.port=8333", f"-s3.config={users}",
+            "-master.volumeSizeLimitMB=1000", "-master.telemetry=false", "-s3", "-s3.port=8333", f"-s3.config={users}",
         ])  # fmt: skip
         url = f"http://{address}:8333"
         create = [AWS_CLI, "--region", "us-east-1", "--endpoint-url", url, "s3", "mb", "s3://backups"]

@@ -22,6 +22,8 @@ class Browser:
         # Chromium reads its requests from descriptor 3, and answers on 4.
         command = f'exec chromium "$@" 3<&{to_browser} 4>&{from_browser}'
         options = ["--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--remote-debugging-pipe",
+                   "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+                   "--disable-breakpad", "--disable-domain-reliability", "--disable-quic",
                    f"--user-data-dir={self.profile.name}", "about:blank"]
         self.process = subprocess.Popen(["bash", "-c", command, "chromium", *options], pass_fds=(to_browser, from_browser),
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

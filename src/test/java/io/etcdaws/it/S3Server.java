@@ -84,7 +84,8 @@ final class S3Server {
         Files.writeString(directory.resolve("users.json"), USERS);
         String server = Tools.required("SEAWEEDFS") + " server -dir=" + directory + " -ip=" + ADDRESS + " -ip.bind="
                 + ADDRESS + " -volume.max=40 -master.volumeSizeLimitMB=100 -s3 -s3.config=users.json -s3.port=" + PORT
-                + " -master.port=" + (PORT + 1) + " -volume.port=" + (PORT + 2) + " -filer.port=" + (PORT + 3);
+                + " -master.port=" + (PORT + 1) + " -volume.port=" + (PORT + 2) + " -filer.port=" + (PORT + 3)
+                + " -master.telemetry=false";
         Processes.start(directory, "seaweedfs", Map.of(), List.of(server.split(" ", -1)));
         Awaitility.await("the S3 server").ignoreExceptions().untilAsserted(() -> new Socket(ADDRESS, PORT).close());
         String s3api = cli() + "s3api ";
