@@ -62,10 +62,6 @@ public record Assembly(
     private static final double JITTER = 0.1;
 
     /** For a run without jobs, metrics and status. */
-    public static Assembly of(Settings settings, RoundListener rounds) {
-        return of(settings, rounds, new OpenConditions());
-    }
-
     public static Assembly of(Settings settings, RoundListener rounds, OpenConditions conditions) {
         return new Assembly(
                 settings,
@@ -147,7 +143,7 @@ public record Assembly(
                 clock,
                 Assembly::jittered,
                 conditions,
-                EarlierSnapshotsWarning.besides(rounds, settings, context.getSystem()));
+                rounds);
     }
 
     private Optional<ActorRef<ChangeCommandRunner.Command>> changeCommand(ActorContext<?> context) {

@@ -7,8 +7,6 @@ import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.Credentials;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.jobs.BackupStore;
-import io.etcdaws.jobs.JobParts;
-import io.etcdaws.jobs.JobReports;
 import io.etcdaws.jobs.Jobs;
 import io.etcdaws.management.Liveness;
 import io.etcdaws.management.ManagementServer;
@@ -33,7 +31,6 @@ import io.etcdaws.reconcile.RunResult;
 import io.etcdaws.restore.LocalDrill;
 import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.RecordingHealth;
-import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.rules.maintenance.Intervention;
 import io.etcdaws.rules.membership.Reason;
 import java.net.InetSocketAddress;
@@ -53,7 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Builds periodic mode with the parts that only it has: health, metrics, status and jobs. */
-final class PeriodicAssembly implements JobReports {
+final class PeriodicAssembly implements Jobs.Reports {
     private static final Logger log = LoggerFactory.getLogger(PeriodicAssembly.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.etcdaws.audit");
 
@@ -127,7 +124,7 @@ final class PeriodicAssembly implements JobReports {
         etcd = self ->
                 client.probe(settings.etcd().endpoint(self), settings.etcd().probeTimeout());
         metrics.policy(settings.policy());
-        JobParts parts = new JobParts(
+        Jobs.Parts parts = new Jobs.Parts(
                 settings,
                 client,
                 new BackupStore(seen -> SnapshotStores.open(
@@ -147,25 +144,27 @@ final class PeriodicAssembly implements JobReports {
         if (settings.policy().role() == Role.MEMBER) {
             jobs.configure(context, parts);
         }
-        status.checkWith((seen, recording) -> Threads.start("page-checks", () -> {
-                    BackupFacts backup = new BackupFacts(
-                            settings, location -> parts.store().open(seen), (snapshots, cluster) -> recording, false);
-                    return Checkup.of(
-                            seen,
-                            settings.policy(),
-                            new CheckupFacts(settings, system, client)
-                                    .of(
-                                            seen,
-                                            backup,
-                                            Optional.empty(),
-                                            settings.etcd().changeTimeout()));
-                })
-                .result());
+        status.checkWith((seen, recording) -> {
+            HealthCollector collector = new HealthCollector(
+                    HealthCollector.Purpose.PAGE,
+                    settings,
+                    system,
+                    client,
+                    location -> parts.store().open(seen),
+                    (snapshots, cluster) -> recording);
+            return Threads.start(
+                            "page-checks",
+                            () -> collector.collect(seen, Optional.empty()).checks())
+                    .result();
+        });
         return new Assembly(
                 settings,
                 clock,
                 any -> client,
-                RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
+                EarlierSnapshotsWarning.besides(
+                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs)),
+                        settings,
+                        system),
                 conditions,
                 jobs.lastSnapshots(parts),
                 jobs::agreement,

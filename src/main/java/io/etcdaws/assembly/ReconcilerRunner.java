@@ -6,6 +6,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.os.Threads;
 import io.etcdaws.reconcile.ExitCode;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.reconcile.RunResult;
@@ -14,6 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sun.misc.Signal;
@@ -34,8 +37,11 @@ public final class ReconcilerRunner {
     /** Runs one-shot mode, or makes a plan. Stops everything that it started before it returns. */
     public static RunResult runOnce(Settings settings) throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
-        Assembly assembly = Assembly.of(settings, RoundListener.NONE);
-        return run(settings.start(assembly.reconciler(result)), new Reconciler.Finish(), false, result);
+        Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
+            RoundListener rounds = EarlierSnapshotsWarning.besides(RoundListener.NONE, settings, context.getSystem());
+            return Assembly.of(settings, rounds, new OpenConditions()).reconciler(result);
+        });
+        return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
     }
 
     /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */

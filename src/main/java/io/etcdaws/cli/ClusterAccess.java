@@ -1,9 +1,6 @@
 package io.etcdaws.cli;
 
 import io.etcdaws.assembly.Assembly;
-import io.etcdaws.assembly.CheckupFacts;
-import io.etcdaws.assembly.DatabaseDirectory;
-import io.etcdaws.assembly.SnapshotStores;
 import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.AwsGroupActions;
 import io.etcdaws.aws.AwsGroupSource;
@@ -12,7 +9,6 @@ import io.etcdaws.aws.CallListener;
 import io.etcdaws.aws.InstanceMetadata;
 import io.etcdaws.aws.OutsideMachine;
 import io.etcdaws.config.Settings;
-import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.etcd.EtcdException;
@@ -20,7 +16,6 @@ import io.etcdaws.etcd.EtcdSettings;
 import io.etcdaws.etcd.HttpEtcdClient;
 import io.etcdaws.etcd.MemberSnapshot;
 import io.etcdaws.maintenance.Comparer;
-import io.etcdaws.maintenance.Defragmenter;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
@@ -31,11 +26,6 @@ import io.etcdaws.reconcile.ReconcileSettings.Mode;
 import io.etcdaws.reconcile.Reconciler;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.reconcile.RunResult;
-import io.etcdaws.snapshot.SnapshotStore;
-import io.etcdaws.snapshot.Snapshots;
-import java.net.URI;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,23 +37,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 
-/** A command's access to the group, its etcd and its snapshots. All methods block. */
-public final class ClusterAccess implements AutoCloseable {
-    /** S3 answers there with the region of a bucket. */
-    private static final String FIRST_REGION = "us-east-1";
+/** A command's access to the group and its etcd. All methods block. */
+public final class ClusterAccess {
 
     private final Settings settings;
     private final ActorSystem<?> system;
-    private final Map<URI, SnapshotStore> stores = new HashMap<>();
     private int observations;
     private Optional<Observation> last = Optional.empty();
 
-    ClusterAccess(Settings settings, ActorSystem<?> system) {
+    private ClusterAccess(Settings settings, ActorSystem<?> system) {
         if (settings.reconcile().mode() != Mode.PLAN) {
             throw new IllegalArgumentException("the reconciler of a command must only observe");
         }
         this.settings = settings;
         this.system = system;
+    }
+
+    public static ClusterAccess of(Session session) {
+        return session.shared(ClusterAccess.class, it -> new ClusterAccess(it.settings(), it.system()));
     }
 
     /** Observes for one round. Changes nothing. */
@@ -120,39 +111,9 @@ public final class ClusterAccess implements AutoCloseable {
         return EtcdException.await(client().snapshot(endpoint(address)));
     }
 
-    /** The configured location of snapshots. */
-    public URI snapshotLocation() throws CommandFailed {
-        String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
-        return settings.snapshots()
-                .location()
-                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
-    }
-
-    /** The group's snapshots at a location. */
-    public Snapshots snapshots(URI location, Observation seen) {
-        return Snapshots.of(store(location), seen.group().name());
-    }
-
-    /** Needs no metadata and no group. */
-    public SnapshotStore store(URI location) {
-        String region = last.map(seen -> seen.self().region()).orElse(FIRST_REGION);
-        return stores.computeIfAbsent(location, it -> SnapshotStores.open(it, settings, region, system));
-    }
-
     public HttpEtcdClient client() throws CredentialsException {
         EtcdSettings etcd = settings.etcd();
         return new HttpEtcdClient(system, etcd, new CredentialFiles(etcd).load());
-    }
-
-    public Defragmenter defragmenter() throws CredentialsException {
-        return new Defragmenter(
-                client(),
-                this::endpoint,
-                new DatabaseDirectory(settings.dataDirectory().path()));
-    }
-
-    public CheckupFacts checkupFacts() throws CredentialsException {
-        return new CheckupFacts(settings, system, client());
     }
 
     public Comparer comparer() throws CredentialsException {
@@ -172,10 +133,5 @@ public final class ClusterAccess implements AutoCloseable {
         } finally {
             group.close();
         }
-    }
-
-    @Override
-    public void close() {
-        stores.values().forEach(SnapshotStore::close);
     }
 }

@@ -10,7 +10,6 @@ import io.etcdaws.model.Passwords;
 import io.etcdaws.os.AtExit;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.List;
@@ -79,8 +78,6 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             return failed(e.exitCode(), e);
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
-        } catch (Drill.Skipped e) {
-            return failed(ExitCode.REFUSED, e);
         } catch (EtcdException e) {
             return failed(ExitCode.ETCD_REFUSED, e);
         } catch (AwsFailure e) {

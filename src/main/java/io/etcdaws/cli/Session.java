@@ -15,6 +15,8 @@ import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +29,9 @@ public final class Session implements AutoCloseable {
     private final Map<String, String> environment;
     private final Terminal terminal;
     private final Deque<Closeable> opened = new ArrayDeque<>();
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable Settings settings;
     private @Nullable ActorSystem<Void> system;
-    private @Nullable ClusterAccess cluster;
 
     Session(Invocation invocation, CommandTree commands, Map<String, String> environment, Terminal terminal) {
         this.invocation = invocation;
@@ -70,12 +72,15 @@ public final class Session implements AutoCloseable {
         return settings;
     }
 
-    public ClusterAccess cluster() {
-        if (cluster == null) {
-            cluster = new ClusterAccess(settings(), system(settings()));
-            atEnd(cluster::close);
-        }
-        return cluster;
+    /** The one object of this type that all steps of the command share. */
+    public <T> T shared(Class<T> type, Function<Session, T> create) {
+        T found = Optional.ofNullable(shared.get(type)).map(type::cast).orElseGet(() -> create.apply(this));
+        shared.put(type, found);
+        return found;
+    }
+
+    public ActorSystem<?> system() {
+        return system(settings());
     }
 
     /** Clients for any API of AWS, with the network and the metadata service of these settings. */

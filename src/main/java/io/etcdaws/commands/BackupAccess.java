@@ -1,5 +1,7 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.assembly.SnapshotStores;
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Session;
 import io.etcdaws.config.ConfigurationException;
@@ -7,16 +9,19 @@ import io.etcdaws.config.SnapshotLocations;
 import io.etcdaws.config.TypedTime;
 import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.CommandFailed;
+import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.restore.BackupUrl;
 import io.etcdaws.snapshot.SnapshotStore;
 import io.etcdaws.snapshot.Snapshots;
 import io.etcdaws.snapshot.StoredGroup;
 import java.io.IOException;
 import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Opens the backup that a command reads. */
-record BackupAccess(Session session) {
+public final class BackupAccess {
 
     static final Option<URI> FROM = Option.of(
             "--from",
@@ -33,6 +38,20 @@ record BackupAccess(Session session) {
     /** The observation is empty if the backup was opened without its group. */
     record Opened(Snapshots snapshots, Optional<Observation> seen) {}
 
+    /** S3 answers there with the region of a bucket. */
+    private static final String FIRST_REGION = "us-east-1";
+
+    private final Session session;
+    private final Map<URI, SnapshotStore> stores = new HashMap<>();
+
+    private BackupAccess(Session session) {
+        this.session = session;
+    }
+
+    public static BackupAccess of(Session session) {
+        return session.shared(BackupAccess.class, BackupAccess::new);
+    }
+
     private static URI url(String text) {
         return SnapshotLocations.parse(text)
                 .or(() -> SnapshotLocations.parseArgument(text))
@@ -43,7 +62,7 @@ record BackupAccess(Session session) {
     Opened open() throws CommandFailed, IOException {
         Optional<URI> from = session.invocation().value(FROM);
         if (from.isEmpty()) {
-            session.cluster().snapshotLocation();
+            location();
             Observation seen = observe();
             return new Opened(ofGroup(seen).orElseThrow(), Optional.of(seen));
         }
@@ -58,7 +77,7 @@ record BackupAccess(Session session) {
     /** Elsewhere than on an instance, the failure names the option that works there. */
     Observation observe() throws CommandFailed {
         try {
-            return session.cluster().observe();
+            return ClusterAccess.of(session).observe();
         } catch (CommandFailed e) {
             throw session.invocation().command().usage().options().contains(FROM)
                     ? new CommandFailed(
@@ -78,7 +97,7 @@ record BackupAccess(Session session) {
     }
 
     SnapshotStore store(URI location) {
-        SnapshotStore present = session.cluster().store(location);
+        SnapshotStore present = presentStore(location);
         return session.invocation()
                 .value(AS_OF)
                 .map(time -> present.versions()
@@ -86,5 +105,32 @@ record BackupAccess(Session session) {
                                 "--as-of requires a bucket with versioning, but " + location + " is a directory"))
                         .asOf(time.instant()))
                 .orElse(present);
+    }
+
+    /** The configured location of snapshots. */
+    URI location() throws CommandFailed {
+        String missing = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION): set it to ";
+        return session.settings()
+                .snapshots()
+                .location()
+                .orElseThrow(() -> new CommandFailed(ExitCode.CONFIGURATION, missing + SnapshotLocations.ALLOWED));
+    }
+
+    /** The group's snapshots as they are now, for a command that writes. */
+    Snapshots present(URI location, Observation seen) {
+        return Snapshots.of(presentStore(location), seen.group().name());
+    }
+
+    /** The store as it is now. Opening it requires no metadata and no group. */
+    public SnapshotStore presentStore(URI location) {
+        String region = ClusterAccess.of(session)
+                .lastSeen()
+                .map(seen -> seen.self().region())
+                .orElse(FIRST_REGION);
+        return stores.computeIfAbsent(location, it -> {
+            SnapshotStore opened = SnapshotStores.open(it, session.settings(), region, session.system());
+            session.atEnd(opened::close);
+            return opened;
+        });
     }
 }

@@ -53,7 +53,7 @@ public final class Commands {
                                 Options.OUTPUT,
                                 Options.TIMEOUT)),
                 new SaveCommand(),
-                new ListCommand(),
+                new ListCommand(settings -> PeriodicStatus.fetch(settings).flatMap(it -> it.health(settings))),
                 new VerifyCommand(),
                 new PruneCommand(),
                 new RestoreCommand(),

@@ -1,6 +1,8 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.assembly.DatabaseDirectory;
 import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
@@ -45,12 +47,10 @@ final class DefragCommand implements Change<MaintenancePlan> {
 
     @Override
     public MaintenancePlan plan(Session session) throws CommandFailed, CredentialsException {
-        Observation seen = session.cluster().observe();
-        OptionalLong quota =
-                EtcdException.await(session.cluster().defragmenter().quota(seen));
+        Observation seen = ClusterAccess.of(session).observe();
+        OptionalLong quota = EtcdException.await(defragmenter(session).quota(seen));
         return new MaintenancePlan(
-                session.cluster().defragmenter().ifRoom(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen),
-                seen);
+                defragmenter(session).ifRoom(Defragmentation.nextOnRequest(seen, quota, Set.of()), seen), seen);
     }
 
     @Override
@@ -60,7 +60,7 @@ final class DefragCommand implements Change<MaintenancePlan> {
 
     @Override
     public Report apply(MaintenancePlan plan, Session session) throws CommandFailed, CredentialsException, IOException {
-        Defragmenter defragmenter = session.cluster().defragmenter();
+        Defragmenter defragmenter = defragmenter(session);
         defragmenter.deleteLeftovers(plan.seen());
         try {
             return takeSteps(plan, session, defragmenter);
@@ -81,7 +81,7 @@ final class DefragCommand implements Change<MaintenancePlan> {
         Retry retry = Retry.within(timeout, PAUSE);
         Set<MemberId> done = new HashSet<>();
         List<String> steps = new ArrayList<>();
-        for (Observation seen = plan.seen(); ; seen = session.cluster().observe()) {
+        for (Observation seen = plan.seen(); ; seen = ClusterAccess.of(session).observe()) {
             OptionalLong quota = EtcdException.await(defragmenter.quota(seen));
             MaintenanceStep step = defragmenter.takeNext(
                     seen, now -> Defragmentation.nextOnRequest(now, quota, done), it -> session.say(it.toString()));
@@ -100,5 +100,13 @@ final class DefragCommand implements Change<MaintenancePlan> {
                 retry = Retry.within(timeout, PAUSE);
             }
         }
+    }
+
+    static Defragmenter defragmenter(Session session) throws CredentialsException {
+        ClusterAccess cluster = ClusterAccess.of(session);
+        return new Defragmenter(
+                cluster.client(),
+                cluster::endpoint,
+                new DatabaseDirectory(session.settings().dataDirectory().path()));
     }
 }

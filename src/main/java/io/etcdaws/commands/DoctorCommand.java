@@ -1,7 +1,6 @@
 package io.etcdaws.commands;
 
-import io.etcdaws.assembly.BackupFacts;
-import io.etcdaws.assembly.Examiner;
+import io.etcdaws.assembly.HealthCollector;
 import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
@@ -15,13 +14,11 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.maintenance.Comparer;
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.Policy;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.doctor.Check;
-import io.etcdaws.rules.doctor.Checkup;
 import io.etcdaws.rules.doctor.ClusterVerdict;
 import io.etcdaws.rules.doctor.DataComparison;
 import io.etcdaws.rules.doctor.Upgrade;
@@ -62,20 +59,11 @@ final class DoctorCommand implements Query {
 
         Settings settings = session.settings();
         try {
-            ClusterAccess cluster = session.cluster();
-            Observation seen = new Examiner(settings).addTo(cluster.observe(), settings.policy());
-            BackupFacts backup = new BackupFacts(
-                    settings,
-                    cluster::store,
-                    new RecordingFacts(settings, cluster, Optional.of(seen))::of,
-                    settings.policy().role() == Policy.Role.MEMBER);
-            Checkup.Facts facts = cluster.checkupFacts()
-                    .of(
-                            seen,
-                            backup,
-                            PeriodicStatus.fetch(settings).flatMap(PeriodicStatus::open),
-                            settings.etcd().changeTimeout());
-            List<Check> checks = new ArrayList<>(Checkup.of(seen, settings.policy(), facts));
+            ClusterAccess cluster = ClusterAccess.of(session);
+            HealthCollector.Health health = HealthCollector.collect(
+                    HealthCollector.Purpose.DOCTOR, session, cluster.observe(), PeriodicStatus.fetch(settings));
+            Observation seen = health.seen();
+            List<Check> checks = new ArrayList<>(health.checks());
             compareData(seen, cluster).ifPresent(compared -> {
                 checks.removeIf(earlier -> earlier.name().equals(compared.name()));
                 checks.add(compared);
@@ -142,7 +130,7 @@ final class DoctorCommand implements Query {
             String finding,
             @Nullable String fix) {}
 
-    private record Result(boolean ok, ClusterVerdict verdict, List<Line> checks) {}
+    private record Result(boolean ok, ClusterVerdict.Shown verdict, List<Line> checks) {}
 
     static Report report(ClusterVerdict ofMembers, List<Check> checks) {
         List<Line> lines = checks.stream()
@@ -150,7 +138,7 @@ final class DoctorCommand implements Query {
                         new Line(it.name(), it.holds(), it.finding(), it.fix().orElse(null)))
                 .toList();
         ClusterVerdict verdict = ofMembers.after(checks);
-        return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict, lines))
+        return Report.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
                 .withExitCode(verdict.fails() ? ExitCode.UNHEALTHY : ExitCode.DONE);
     }
 }

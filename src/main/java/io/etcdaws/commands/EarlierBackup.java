@@ -142,7 +142,7 @@ record EarlierBackup(Session session) {
 
     /** Those that the command may mean. An emptied location no longer tells. */
     private List<StoredGroup> groups() throws IOException {
-        ClusterAccess cluster = session.cluster();
+        ClusterAccess cluster = ClusterAccess.of(session);
         Invocation invocation = session.invocation();
         // The argument of history and undo is a key.
         Optional<URI> url = invocation
@@ -158,13 +158,14 @@ record EarlierBackup(Session session) {
                             .snapshots()
                             .location()
                             .map(it -> new StoredGroup(
-                                    cluster.store(it), seen.group().name())))
+                                    BackupAccess.of(session).presentStore(it),
+                                    seen.group().name())))
                     .stream()
                     .toList();
         }
-        List<StoredGroup> groups = new ArrayList<>(
-                new BackupUrl(url.get(), cluster::store).asGroup().stream().toList());
-        SnapshotStore location = cluster.store(url.get());
+        List<StoredGroup> groups = new ArrayList<>(new BackupUrl(url.get(), BackupAccess.of(session)::presentStore)
+                .asGroup().stream().toList());
+        SnapshotStore location = BackupAccess.of(session).presentStore(url.get());
         Optional<S3Versions> versions = location.versions();
         if (versions.isPresent()) {
             StoredGroup.in(versions.get().asOf(Instant.MAX))

@@ -43,7 +43,7 @@ final class EtcdRestart implements AutoCloseable {
         while (!(step instanceof RestartStep.Done)) {
             Phase phase = take(step, seen);
             try {
-                seen = session.cluster().observe();
+                seen = ClusterAccess.of(session).observe();
                 step = RollingRestart.next(phase, seen);
             } catch (CommandFailed e) {
                 step = RollingRestart.withoutObservation(phase).orElseThrow(() -> e);
@@ -64,7 +64,7 @@ final class EtcdRestart implements AutoCloseable {
     }
 
     private Phase lock(Node self) throws CommandFailed, CredentialsException {
-        ClusterAccess cluster = session.cluster();
+        ClusterAccess cluster = ClusterAccess.of(session);
         lock = Optional.of(MembershipLock.tryOnce(
                 cluster.client(), cluster.endpoint(self.address()), "a restart of etcd on " + self.id()));
         Optional<String> other = lock.get().otherHolder();
@@ -80,7 +80,7 @@ final class EtcdRestart implements AutoCloseable {
             endEtcd();
             session.say("waiting until etcd is healthy again");
         } else {
-            session.cluster().defragmenter().take(step.action(), seen);
+            DefragCommand.defragmenter(session).take(step.action(), seen);
         }
         taken.add(step.action().toString());
         return step.then();

@@ -34,12 +34,12 @@ import java.util.Optional;
  */
 record KeySources(Optional<KeySpace> etcd, Optional<Backup> backup, Scratch scratch, List<String> peers) {
     static KeySources open(Session session) throws CommandFailed, CredentialsException, IOException {
-        BackupAccess stored = new BackupAccess(session);
+        BackupAccess stored = BackupAccess.of(session);
         if (session.invocation().has(BackupAccess.FROM)) {
             return new KeySources(
                     Optional.empty(), Optional.of(newestIn(stored.open().snapshots())), scratch(session), List.of());
         }
-        ClusterAccess access = session.cluster();
+        ClusterAccess access = ClusterAccess.of(session);
         Observation seen = stored.observe();
         Optional<ClusterId> serving = seen.clusters().serving();
         HttpEtcdClient client = access.client();

@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Misuse;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.OutputFormat;
@@ -7,6 +8,7 @@ import io.etcdaws.cli.Query;
 import io.etcdaws.cli.Report;
 import io.etcdaws.cli.Session;
 import io.etcdaws.cli.Usage;
+import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.ClusterId;
 import io.etcdaws.reconcile.CommandFailed;
@@ -18,9 +20,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Lists the snapshots. */
-final class ListCommand implements Query {
+record ListCommand(Function<Settings, Optional<RecordingHealth>> periodicMode) implements Query {
     @Override
     public Usage usage() {
         return Usage.of("snapshot list", "List the group's snapshots, the newest first.")
@@ -41,17 +44,21 @@ final class ListCommand implements Query {
 
     @Override
     public Report run(Session session) throws CommandFailed, IOException, CredentialsException, Misuse {
-        return new EarlierBackup(session).around(ListCommand::list);
+        return new EarlierBackup(session).around(this::list);
     }
 
-    private static Report list(Session session) throws CommandFailed, IOException, CredentialsException {
-        BackupAccess.Opened backup = new BackupAccess(session).open();
+    private Report list(Session session) throws CommandFailed, IOException, CredentialsException {
+        BackupAccess.Opened backup = BackupAccess.of(session).open();
         Snapshots snapshots = backup.snapshots();
         Catalog catalog = snapshots.catalog();
         List<String> lines = new ArrayList<>(
                 catalog.readable().stream().map(Snapshot::summary).toList());
         if (session.invocation().output() == OutputFormat.TEXT) {
-            RecordingFacts facts = new RecordingFacts(session.settings(), session.cluster(), backup.seen());
+            RecordingFacts facts = new RecordingFacts(
+                    session.settings(),
+                    ClusterAccess.of(session),
+                    backup.seen(),
+                    () -> periodicMode.apply(session.settings()));
             for (ClusterId id : catalog.clusters()) {
                 describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));
             }

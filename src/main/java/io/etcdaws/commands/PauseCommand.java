@@ -1,6 +1,7 @@
 package io.etcdaws.commands;
 
 import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Invocation;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
@@ -115,7 +116,7 @@ final class PauseCommand implements Change<PauseRequest> {
                 .map(Instance::id)
                 .toList());
         while (!missing.isEmpty() && retry.pause()) {
-            Group group = session.cluster().observe().group();
+            Group group = ClusterAccess.of(session).observe().group();
             group.lastPause()
                     .filter(it -> it.tag().equals(plan.pause().tag()))
                     .ifPresent(it -> missing.removeIf(it::isConfirmedBy));

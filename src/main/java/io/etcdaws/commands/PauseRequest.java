@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Session;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.Pause;
@@ -14,7 +15,7 @@ import java.util.List;
 record PauseRequest(Pause pause, Observation seen) {
 
     static PauseRequest of(Duration length, String reason, Session session) throws CommandFailed {
-        Observation seen = session.cluster().observe();
+        Observation seen = ClusterAccess.of(session).observe();
         String user = session.environment()
                 .getOrDefault("SUDO_USER", System.getProperty("user.name"))
                 .replaceAll("[^\\w.-]", "_");
@@ -26,7 +27,7 @@ record PauseRequest(Pause pause, Observation seen) {
 
     void setTag(String key, String value, Session session) throws CommandFailed {
         try {
-            session.cluster()
+            ClusterAccess.of(session)
                     .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
         } catch (CommandFailed e) {
             throw new CommandFailed(

@@ -6,21 +6,45 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.management.ManagementServer;
 import io.etcdaws.model.Condition;
 import io.etcdaws.node.DirectHttp;
+import io.etcdaws.rules.backup.RecorderState;
+import io.etcdaws.rules.backup.RecordingHealth;
+import io.etcdaws.rules.backup.Restorable;
 import io.etcdaws.view.RecordingView;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of {@code /status} that only periodic mode knows: since when a change has been waiting, and how its jobs are. */
-record PeriodicStatus(
+public record PeriodicStatus(
         @Nullable RecordingView recording, @Nullable List<Shown> conditions) {
     record Shown(String kind, String message, String fix) {}
 
     /** Without those of a kind that this version does not know. */
-    Optional<List<Condition>> open() {
+    public Optional<List<Condition>> open() {
         return Optional.ofNullable(conditions)
                 .map(all -> all.stream().flatMap(PeriodicStatus::parse).toList());
+    }
+
+    /** It tells what can be restored only if that includes the latest changes. */
+    public Optional<RecordingHealth> health(Settings settings) {
+        return Optional.ofNullable(recording)
+                .map(told -> new RecordingHealth(
+                        settings.changes().interval().orElse(Duration.ZERO),
+                        Optional.of(Duration.ofSeconds(told.behindSeconds())),
+                        Optional.ofNullable(told.failure())
+                                .map(it -> new RecorderState.Failure(it.reason(), Duration.ofSeconds(it.seconds()))),
+                        restorable(told)));
+    }
+
+    private static Optional<Restorable> restorable(RecordingView told) {
+        List<Restorable.Span> spans = Optional.ofNullable(told.spans()).orElse(List.of()).stream()
+                .map(it -> new Restorable.Span(
+                        Instant.parse(it.from()), Instant.parse(it.to()), it.firstRevision(), it.lastRevision()))
+                .toList();
+        return spans.isEmpty() || told.endsInGap() ? Optional.empty() : Optional.of(new Restorable(spans, false));
     }
 
     private static Stream<Condition> parse(Shown shown) {

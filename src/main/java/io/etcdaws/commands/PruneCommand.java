@@ -46,8 +46,9 @@ final class PruneCommand implements Change<PruneCommand.Plan> {
                 .changes()
                 .retention()
                 .orElseThrow(() -> new ConfigurationException(ChangesPart.NO_PRUNING));
-        ClusterAccess cluster = session.cluster();
-        Snapshots snapshots = cluster.snapshots(cluster.snapshotLocation(), cluster.observe());
+        ClusterAccess cluster = ClusterAccess.of(session);
+        Snapshots snapshots =
+                BackupAccess.of(session).present(BackupAccess.of(session).location(), cluster.observe());
         Pruning pruning = new Pruning(snapshots, retention, snapshots.now());
         return new Plan(pruning, pruning.unneededChanges());
     }

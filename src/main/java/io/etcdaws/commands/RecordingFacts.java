@@ -12,29 +12,34 @@ import io.etcdaws.model.Endpoint;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.Policy;
-import io.etcdaws.rules.backup.RecorderState;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.Restorable;
 import io.etcdaws.snapshot.Snapshots;
-import io.etcdaws.view.RecordingView;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds out for a command how far the backup of a cluster is behind, and what can be restored. Without an observation, it only asks the store. */
-record RecordingFacts(Settings settings, ClusterAccess access, Optional<Observation> seen) {
+public record RecordingFacts(
+        Settings settings,
+        ClusterAccess access,
+        Optional<Observation> seen,
+        Supplier<Optional<RecordingHealth>> ofPeriodicMode) {
 
     /** Empty if the cluster has no recorded changes, and this node does not try to record any. */
-    Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException {
+    public Optional<RecordingHealth> of(Snapshots snapshots, ClusterId cluster)
+            throws IOException, CredentialsException {
         return read(snapshots, cluster, true);
     }
 
     /** The same, but it does not list the changes if periodic mode knows that the latest can be restored. */
-    Optional<RecordingHealth> briefly(Snapshots snapshots, ClusterId cluster) throws IOException, CredentialsException {
+    public Optional<RecordingHealth> briefly(Snapshots snapshots, ClusterId cluster)
+            throws IOException, CredentialsException {
         return read(snapshots, cluster, false);
     }
 
@@ -46,39 +51,24 @@ record RecordingFacts(Settings settings, ClusterAccess access, Optional<Observat
                 && seen.isPresent()
                 && seen.get().ownEtcd() instanceof Serving own
                 && own.cluster().equals(cluster);
-        Optional<RecordingView> told =
-                recordable ? PeriodicStatus.fetch(settings).map(PeriodicStatus::recording) : Optional.empty();
+        Optional<RecordingHealth> told = recordable ? ofPeriodicMode.get() : Optional.empty();
         // Before the listing, so that later changes do not count as missing.
         OptionalLong ofMember =
                 interval.isPresent() && told.isEmpty() ? revisionOfMember(cluster) : OptionalLong.empty();
         if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
             return Optional.empty();
         }
-        List<Restorable.Span> spans =
-                told.filter(it -> !lists && !it.endsInGap()).map(RecordingView::spans).orElse(List.of()).stream()
-                        .map(it -> new Restorable.Span(
-                                Instant.parse(it.from()),
-                                Instant.parse(it.to()),
-                                it.firstRevision(),
-                                it.lastRevision()))
-                        .toList();
-        Restorable restorable = !spans.isEmpty()
-                ? new Restorable(spans, false)
-                : StoredHistory.NONE
-                        .update(snapshots, cluster)
-                        .restorable(List.of())
-                        .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
+        if (!lists && told.flatMap(RecordingHealth::restorable).isPresent()) {
+            return told;
+        }
+        Restorable restorable = StoredHistory.NONE
+                .update(snapshots, cluster)
+                .restorable(List.of())
+                .withSuspect(snapshots.changesOf(cluster).suspectBetween(0, Long.MAX_VALUE));
         Duration every = interval.orElse(Duration.ZERO);
-        return Optional.of(told.map(it -> new RecordingHealth(
-                        every,
-                        Optional.of(Duration.ofSeconds(it.behindSeconds())),
-                        Optional.ofNullable(it.failure()).map(RecordingFacts::failure),
-                        Optional.of(restorable)))
-                .orElseGet(() -> RecordingHealth.estimate(every, restorable, ofMember, Instant.now())));
-    }
-
-    private static RecorderState.Failure failure(RecordingView.Failure told) {
-        return new RecorderState.Failure(told.reason(), Duration.ofSeconds(told.seconds()));
+        return Optional.of(
+                told.map(it -> new RecordingHealth(every, it.behind(), it.failure(), Optional.of(restorable)))
+                        .orElseGet(() -> RecordingHealth.estimate(every, restorable, ofMember, Instant.now())));
     }
 
     /** Of this node's member, or else of another one. */

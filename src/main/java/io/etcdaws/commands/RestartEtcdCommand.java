@@ -1,6 +1,7 @@
 package io.etcdaws.commands;
 
 import io.etcdaws.cli.Change;
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
 import io.etcdaws.cli.Report;
@@ -41,7 +42,7 @@ final class RestartEtcdCommand implements Change<MaintenancePlan> {
 
     @Override
     public MaintenancePlan plan(Session session) throws CommandFailed {
-        Observation seen = session.cluster().observe();
+        Observation seen = ClusterAccess.of(session).observe();
         if (session.invocation().has(UNLESS_PAUSED) && seen.pause().isPresent()) {
             throw new CommandFailed(
                     ExitCode.REFUSED,

@@ -1,5 +1,6 @@
 package io.etcdaws.commands;
 
+import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Session;
 import io.etcdaws.etcd.ChangeSource;
 import io.etcdaws.etcd.CredentialsException;
@@ -48,7 +49,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     static RestoreSite of(Session session, boolean confirmed) throws CredentialsException {
         return new RestoreSite(
                 session,
-                session.cluster().client(),
+                ClusterAccess.of(session).client(),
                 new StartLock(session.settings().peersFile().path()),
                 confirmed);
     }
@@ -56,10 +57,10 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     /** Also delays the termination of this instance if it waits at a hook. Periodic mode cannot, while a command decides about etcd. */
     @Override
     public Observation observe() throws CommandFailed {
-        Observation seen = session.cluster().observe();
+        Observation seen = ClusterAccess.of(session).observe();
         if (seen.waitsAt(Transition.TERMINATING)) {
             try {
-                session.cluster()
+                ClusterAccess.of(session)
                         .callAws(actions ->
                                 actions.hold(seen.self(), seen.group().name(), Transition.TERMINATING));
             } catch (CommandFailed e) {
@@ -71,7 +72,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
 
     @Override
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailed {
-        session.cluster()
+        ClusterAccess.of(session)
                 .callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
     }
 
@@ -79,8 +80,8 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     @Override
     public Map<Address, PeerState> probe(Set<Address> addresses) {
         Map<Address, CompletionStage<PeerState>> asked = new HashMap<>();
-        addresses.forEach(
-                address -> asked.put(address, client.probe(session.cluster().endpoint(address), PROBE)));
+        addresses.forEach(address ->
+                asked.put(address, client.probe(ClusterAccess.of(session).endpoint(address), PROBE)));
         return addresses.stream()
                 .collect(Collectors.toMap(
                         Function.identity(), it -> EtcdException.await(Objects.requireNonNull(asked.get(it)))));
@@ -89,7 +90,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     @Override
     public OptionalLong revision(Address address) {
         try {
-            return EtcdException.await(client.revision(session.cluster().endpoint(address)));
+            return EtcdException.await(client.revision(ClusterAccess.of(session).endpoint(address)));
         } catch (EtcdException e) {
             log.debug("{} does not report its revision", address, e);
             return OptionalLong.empty();
@@ -100,7 +101,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
     public OptionalLong usersVersion(Address member) {
         try {
             return OptionalLong.of(
-                    client.changesOf(session.cluster().endpoint(member)).usersVersion(OptionalLong.empty()));
+                    client.changesOf(ClusterAccess.of(session).endpoint(member)).usersVersion(OptionalLong.empty()));
         } catch (EtcdException e) {
             log.debug("{} does not report the version of its users", member, e);
             return OptionalLong.empty();
@@ -113,8 +114,8 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
             return seen.clusters()
                     .serving()
                     .flatMap(cluster -> KeySources.voter(seen, cluster))
-                    .map(voter ->
-                            client.changesOf(session.cluster().endpoint(voter)).confirmed());
+                    .map(voter -> client.changesOf(ClusterAccess.of(session).endpoint(voter))
+                            .confirmed());
         } catch (EtcdException e) {
             log.debug("the cluster does not confirm its revision", e);
             return Optional.empty();
@@ -123,7 +124,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
 
     @Override
     public Optional<Snapshots> snapshots(Observation seen) {
-        return new BackupAccess(session).ofGroup(seen);
+        return BackupAccess.of(session).ofGroup(seen);
     }
 
     @Override
@@ -131,17 +132,17 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
         return session.settings()
                 .snapshots()
                 .location()
-                .map(location -> session.cluster().snapshots(location, seen));
+                .map(location -> BackupAccess.of(session).present(location, seen));
     }
 
     @Override
     public MemberSnapshot snapshotOf(Address member) {
-        return EtcdException.await(client.snapshot(session.cluster().endpoint(member)));
+        return EtcdException.await(client.snapshot(ClusterAccess.of(session).endpoint(member)));
     }
 
     @Override
     public SnapshotStore store(URI location) {
-        return new BackupAccess(session).store(location);
+        return BackupAccess.of(session).store(location);
     }
 
     @Override
@@ -183,7 +184,7 @@ record RestoreSite(Session session, HttpEtcdClient client, StartLock lock, boole
         try {
             MemberId own = seen.identity().orElseThrow().member();
             EtcdException.await(client.endAlarmsOfOthers(
-                    session.cluster().endpoint(seen.self().address()), own));
+                    ClusterAccess.of(session).endpoint(seen.self().address()), own));
         } catch (EtcdException e) {
             log.warn(
                     "cannot clear the alarms that came with the snapshot: {}. Run: etcdctl alarm disarm",

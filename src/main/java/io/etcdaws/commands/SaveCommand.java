@@ -18,9 +18,9 @@ import io.etcdaws.model.SeenCluster;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
 import io.etcdaws.rules.backup.Provenance;
+import io.etcdaws.rules.backup.SnapshotTurn;
 import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
-import io.etcdaws.rules.doctor.Upgrade;
 import io.etcdaws.snapshot.Snapshots;
 import java.io.IOException;
 import java.net.URI;
@@ -69,14 +69,15 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
                 .isPresent()) {
             throw new Misuse("cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }
-        ClusterAccess cluster = session.cluster();
-        if (session.invocation().has(IF_UPGRADING) && !Upgrade.mayBeUnderWay(cluster.observe())) {
+        ClusterAccess cluster = ClusterAccess.of(session);
+        if (session.invocation().has(IF_UPGRADING) && !SnapshotTurn.mayBeUpgrading(cluster.observe())) {
             return new Skip();
         }
         if (file.isPresent()) {
             return new ToFile(newFile(Path.of(file.get())), cluster.observe());
         }
-        URI store = location.isPresent() ? location.get() : cluster.snapshotLocation();
+        URI store =
+                location.isPresent() ? location.get() : BackupAccess.of(session).location();
         Observation seen = cluster.observe();
         return new ToStore(store, seen, compare(seen, cluster));
     }
@@ -125,9 +126,9 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
     @Override
     public Report apply(Plan plan, Session session) throws IOException, CredentialsException {
         if (plan instanceof ToFile to) {
-            return save(to, session.cluster());
+            return save(to, ClusterAccess.of(session));
         }
-        return plan instanceof ToStore to ? save(to, session.cluster()) : describe(plan);
+        return plan instanceof ToStore to ? save(to, session) : describe(plan);
     }
 
     private static Report save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
@@ -145,13 +146,17 @@ final class SaveCommand implements Change<SaveCommand.Plan> {
         }
     }
 
-    private static Report save(ToStore plan, ClusterAccess cluster) throws IOException, CredentialsException {
-        Snapshots snapshots = cluster.snapshots(plan.location(), plan.seen());
+    private static Report save(ToStore plan, Session session) throws IOException, CredentialsException {
+        Snapshots snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
         Instant now = snapshots.now();
         Provenance provenance = Provenance.agreed(Optional.of(now).filter(it -> plan.agrees()));
         return snapshots
                 .from(provenance)
-                .saveFrom(() -> cluster.snapshot(plan.seen().self().address()), now, now)
+                .saveFrom(
+                        () -> ClusterAccess.of(session)
+                                .snapshot(plan.seen().self().address()),
+                        now,
+                        now)
                 .map(it -> Report.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
                 .orElseGet(() -> Report.of("another node has saved a snapshot in this second", Map.of("saved", false)));
     }

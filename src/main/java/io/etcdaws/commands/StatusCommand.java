@@ -1,7 +1,6 @@
 package io.etcdaws.commands;
 
-import io.etcdaws.assembly.BackupFacts;
-import io.etcdaws.assembly.Examiner;
+import io.etcdaws.assembly.HealthCollector;
 import io.etcdaws.cli.ClusterAccess;
 import io.etcdaws.cli.Option;
 import io.etcdaws.cli.Options;
@@ -14,7 +13,6 @@ import io.etcdaws.etcd.CredentialsException;
 import io.etcdaws.model.Observation;
 import io.etcdaws.reconcile.CommandFailed;
 import io.etcdaws.reconcile.ExitCode;
-import io.etcdaws.rules.doctor.Checkup;
 import java.util.Optional;
 
 /** Shows the cluster on one screen. */
@@ -46,18 +44,11 @@ final class StatusCommand implements Query {
     public Report run(Session session) throws CommandFailed, CredentialsException {
         Optional<String> group = session.invocation().value(GROUP);
         Settings settings = session.settingsFor(group);
-        ClusterAccess cluster = session.cluster();
-        Observation seen = new Examiner(settings).addTo(observe(cluster, group.isPresent()), settings.policy());
+        Observation seen = observe(ClusterAccess.of(session), group.isPresent());
         Optional<PeriodicStatus> periodic = group.isPresent() ? Optional.empty() : PeriodicStatus.fetch(settings);
-        RecordingFacts recording = new RecordingFacts(settings, cluster, Optional.of(seen));
-        BackupFacts backup = new BackupFacts(settings, cluster::store, recording::briefly, false);
-        Checkup.Facts facts = cluster.checkupFacts()
-                .of(
-                        seen,
-                        backup,
-                        periodic.flatMap(PeriodicStatus::open),
-                        settings.etcd().probeTimeout());
-        return new StatusReport(seen, settings.policy(), facts).report();
+        HealthCollector.Health health =
+                HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, periodic);
+        return new StatusReport(health.seen(), health.policy(), health.facts()).report();
     }
 
     private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailed {

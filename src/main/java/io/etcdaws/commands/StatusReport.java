@@ -85,7 +85,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
 
     private record Result(
             boolean ok,
-            ClusterVerdict verdict,
+            ClusterVerdict.Shown verdict,
             String group,
             List<Row> nodes,
             ShownBackup backup,
@@ -97,7 +97,7 @@ record StatusReport(Observation seen, Policy policy, Checkup.Facts facts) {
         ClusterVerdict verdict = ClusterVerdict.of(seen).after(checks);
         Result result = new Result(
                 verdict.level() == ClusterVerdict.Level.OK,
-                verdict,
+                verdict.shown(),
                 seen.group().name(),
                 Cards.of(seen, facts.quota(), address -> Optional.empty()).stream()
                         .map(this::row)

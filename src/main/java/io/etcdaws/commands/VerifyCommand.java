@@ -45,7 +45,7 @@ final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     private static Plan choose(Session session) throws CommandFailed, IOException {
-        BackupAccess.Opened backup = new BackupAccess(session).open();
+        BackupAccess.Opened backup = BackupAccess.of(session).open();
         return new Plan(
                 find(backup.snapshots(), session.invocation().argument()),
                 backup.snapshots(),
@@ -72,17 +72,21 @@ final class VerifyCommand implements Change<VerifyCommand.Plan> {
     }
 
     @Override
-    public Report apply(Plan plan, Session session) throws IOException, CredentialsException, Drill.Skipped {
-        ClusterAccess cluster = session.cluster();
+    public Report apply(Plan plan, Session session) throws IOException, CredentialsException, CommandFailed {
+        ClusterAccess cluster = ClusterAccess.of(session);
         LocalDrill drill = new LocalDrill(
                 cluster.client(),
                 cluster::endpoint,
                 session.settings().dataDirectory().path());
-        String finding = session.progress("Verifying " + plan.snapshot().point())
-                .during(() -> plan.seen().isPresent()
-                        ? plan.snapshots()
-                                .drill(plan.snapshot(), drill, plan.seen().get())
-                        : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
-        return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+        try {
+            String finding = session.progress("Verifying " + plan.snapshot().point())
+                    .during(() -> plan.seen().isPresent()
+                            ? plan.snapshots()
+                                    .drill(plan.snapshot(), drill, plan.seen().get())
+                            : drill.withoutCluster(plan.snapshots(), plan.snapshot()));
+            return Report.of(finding, Map.of("snapshot", plan.snapshot().toJsonTree(), "finding", finding));
+        } catch (Drill.Skipped e) {
+            throw new CommandFailed(ExitCode.REFUSED, String.valueOf(e.getMessage()));
+        }
     }
 }

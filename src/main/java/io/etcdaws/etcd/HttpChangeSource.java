@@ -1,8 +1,8 @@
 package io.etcdaws.etcd;
 
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Database;
 import io.etcdaws.model.Endpoint;
-import io.etcdaws.rules.backup.UsersChoice;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
@@ -36,9 +36,9 @@ public record HttpChangeSource(HttpEtcdClient client, Endpoint member) implement
     public long usersVersion(OptionalLong last) {
         long revision = EtcdException.await(client.metrics(member)).authRevision();
         // etcd logs an error for each request without a login. Switching authentication off raises the revision.
-        boolean requiresLogin = last.equals(OptionalLong.of(UsersChoice.version(revision, true)))
+        boolean requiresLogin = last.equals(OptionalLong.of(Database.usersVersion(revision, true)))
                 || EtcdException.await(client.read(member, V3Api::requiresLogin));
-        return UsersChoice.version(revision, requiresLogin);
+        return Database.usersVersion(revision, requiresLogin);
     }
 
     @Override

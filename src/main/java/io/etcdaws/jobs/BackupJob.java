@@ -13,7 +13,7 @@ interface BackupJob<S> extends Job<S> {
 
     long SLOWEST_BYTES_PER_SECOND = 250_000;
 
-    JobParts parts();
+    BackupParts parts();
 
     /** How often a snapshot is saved. */
     default Duration interval() {

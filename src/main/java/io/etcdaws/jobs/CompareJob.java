@@ -14,6 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.SeenCluster;
 import io.etcdaws.model.Witnesses;
+import io.etcdaws.peersfile.WitnessStore;
 import io.etcdaws.rules.comparison.Comparison;
 import io.etcdaws.rules.comparison.ComparisonSchedule;
 import io.etcdaws.rules.comparison.CorruptAlarm;
@@ -23,15 +24,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Compares this node's member with the others, see {@link Findings}, and ends a {@link CorruptAlarm}. */
-record CompareJob(JobParts parts) implements Job<CompareJob.State> {
+record CompareJob(JobParts parts, WitnessStore store, Interventions interventions, Consumer<Agreement> listener)
+        implements Job<CompareJob.State> {
     private static final Logger log = LoggerFactory.getLogger(CompareJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);
@@ -49,14 +51,16 @@ record CompareJob(JobParts parts) implements Job<CompareJob.State> {
             CorruptAlarm alarm,
             Instant awayAt,
             boolean resumes,
-            boolean decided) {
+            boolean decided)
+            implements Occasion.HasAgreement {
+        @Override
+        public Agreement agreement() {
+            return findings.agreement();
+        }
+
         State with(ComparisonSchedule next, Instant away) {
             return new State(findings, next, alarm, away, resumes, decided);
         }
-    }
-
-    static Agreement agreementIn(Map<Class<?>, Object> states) {
-        return states.get(State.class) instanceof State state ? state.findings().agreement() : Agreement.UNKNOWN;
     }
 
     @Override
@@ -113,7 +117,7 @@ record CompareJob(JobParts parts) implements Job<CompareJob.State> {
     }
 
     private UnaryOperator<State> compare(State known, Observation seen, ClusterView view) {
-        Optional<Witnesses> stored = parts.witnesses().read();
+        Optional<Witnesses> stored = store.read();
         Findings before = stored.filter(it ->
                         known.resumes() && known.findings().agreement().of().equals(Optional.of(it.of())))
                 .map(Findings::beginningWith)
@@ -125,19 +129,16 @@ record CompareJob(JobParts parts) implements Job<CompareJob.State> {
             Set<MemberId> named = EtcdException.await(parts.client().corruptMembers(parts.own(seen)));
             known.alarm()
                     .end(named, view, comparison)
-                    .ifPresent(end -> parts.reports()
-                            .carryOut(
-                                    seen,
-                                    end,
-                                    () -> EtcdException.await(parts.client().endCorrupt(parts.own(seen), named))));
+                    .ifPresent(end -> interventions.carryOut(
+                            seen, end, () -> EtcdException.await(parts.client().endCorrupt(parts.own(seen), named))));
         }
         Findings after = before.after(comparison, seen.now());
         after.lasting().filter(it -> !stored.equals(Optional.of(it))).ifPresent(this::store);
         boolean decides = comparison.showsDifference() || !comparison.majority().isEmpty();
         logResult(comparison, after, known.decided() && !decides);
         after.newProof(before, view)
-                .ifPresent(proof -> parts.reports()
-                        .tried(seen, proof, new ChangeOutcome.Changed(view.members(), "its data differs")));
+                .ifPresent(proof -> interventions.tried(
+                        seen, proof, new ChangeOutcome.Changed(view.members(), "its data differs")));
         return state ->
                 new State(after, known.schedule().started(seen, view), state.alarm(), state.awayAt(), false, decides);
     }
@@ -145,7 +146,7 @@ record CompareJob(JobParts parts) implements Job<CompareJob.State> {
     /** A full disk must not cost the verdict. */
     private void store(Witnesses witnesses) {
         try {
-            parts.witnesses().write(witnesses);
+            store.write(witnesses);
         } catch (IOException e) {
             log.warn("cannot note the voters of the last comparison beside the peers file: {}", FileErrors.describe(e));
         }
@@ -169,6 +170,6 @@ record CompareJob(JobParts parts) implements Job<CompareJob.State> {
 
     @Override
     public void report(State state) {
-        parts.reports().agreement(state.findings().agreement());
+        listener.accept(state.agreement());
     }
 }

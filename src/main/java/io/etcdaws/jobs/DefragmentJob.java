@@ -4,6 +4,7 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.maintenance.Defragmenter;
+import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.model.Observation;
 import io.etcdaws.rules.maintenance.DefragmentationSchedule;
 import io.etcdaws.rules.maintenance.MaintenanceStep;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reclaims free space in the members' databases. It takes one step of a defragmentation after a round. */
-record DefragmentJob(JobParts parts) implements Job<DefragmentationSchedule> {
+record DefragmentJob(JobParts parts, OwnDisk disk) implements Job<DefragmentationSchedule> {
     static final int ROUNDS_BETWEEN_CHECKS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(DefragmentJob.class);
@@ -49,7 +50,7 @@ record DefragmentJob(JobParts parts) implements Job<DefragmentationSchedule> {
     }
 
     private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {
-        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), parts.disk());
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
         MaintenanceStep step = defragmenter.takeNext(
                 seen,
                 before.plan(seen, EtcdException.await(defragmenter.quota(seen))),

@@ -4,6 +4,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.maintenance.DiskSpace;
+import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Condition;
 import io.etcdaws.model.MemberId;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reports whether this node's disk has room for a defragmentation, see {@link DiskSpace}. */
-record DiskJob(JobParts parts) implements Job<DiskJob.State> {
+record DiskJob(JobParts parts, OwnDisk disk) implements Job<DiskJob.State> {
     static final String NAME = "disk";
 
     private static final Logger log = LoggerFactory.getLogger(DiskJob.class);
@@ -57,10 +58,10 @@ record DiskJob(JobParts parts) implements Job<DiskJob.State> {
     }
 
     private UnaryOperator<State> check(State before, Observation seen, ClusterView view, MemberId member) {
-        DiskSpace space = new DiskSpace(parts.client(), parts.disk());
+        DiskSpace space = new DiskSpace(parts.client(), disk);
         Optional<Condition> leftovers = deleteLeftovers(space, seen);
         Optional<Condition> shortage =
-                DiskRoom.of(seen, parts.disk().freeBytes(), Set.of()).condition(view);
+                DiskRoom.of(seen, disk.freeBytes(), Set.of()).condition(view);
         List<Condition> found =
                 Stream.concat(shortage.stream(), leftovers.stream()).toList();
         Optional<Told> told = Optional.of(new Told(member, shortage));

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first drill is easily lost, because the cluster still forms or its node is replaced. So until one has passed, the node that is
  * first in the {@link SnapshotTurn} repeats it with the newest snapshot, and asks for a new one if that cannot be compared any more.
  */
-record DrillJob(JobParts parts) implements BackupJob<DrillJob.State> {
+record DrillJob(BackupParts parts) implements BackupJob<DrillJob.State> {
     private static final Logger log = LoggerFactory.getLogger(DrillJob.class);
 
     private static final Duration BETWEEN_DRILLS = Duration.ofDays(7);

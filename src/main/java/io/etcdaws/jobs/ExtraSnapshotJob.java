@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Saves the snapshots that the recording asks for, see {@link SnapshotWishes}. */
-record ExtraSnapshotJob(JobParts parts) implements BackupJob<ExtraSnapshotJob.State> {
+record ExtraSnapshotJob(BackupParts parts) implements BackupJob<ExtraSnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(ExtraSnapshotJob.class);
 
     /** Each is kept for a day, so clients that create users all the time must not cause too many. */

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -27,15 +29,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one job, one piece of work at a time. The work has a thread of its own, and this actor never waits for it. */
-final class JobRunner<S> extends AbstractBehavior<JobRunner.Command> {
+final class JobRunner<P extends JobParts, S> extends AbstractBehavior<JobRunner.Command> {
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
 
     private static final Duration LONGEST_FINISH = Duration.ofMinutes(1);
 
+    /** A job, and its name in conditions. */
+    record Entry<P, S>(String name, Function<P, Job<S>> create) {}
+
     sealed interface Command {}
 
-    /** Replaces the job. The future is completed when the old one has finished. */
-    record Configure(JobParts parts, CompletableFuture<Void> finished) implements Command {}
+    /** Replaces the job with one for the present configuration. The future is completed when the old one has finished. */
+    record Configure(CompletableFuture<Void> finished) implements Command {}
 
     record RoundEnded(Observation latest, boolean fresh) implements Command {}
 
@@ -48,9 +53,10 @@ final class JobRunner<S> extends AbstractBehavior<JobRunner.Command> {
     private record DeadlinePassed(Duration deadline) implements Command {}
 
     private final TimerScheduler<Command> timers;
-    private final Jobs.Entry<S> entry;
+    private final Entry<P, S> entry;
     private final SharedStates shared;
-    private JobParts parts;
+    private final Supplier<P> configured;
+    private P parts;
     private Job<S> job;
     private S state;
     private Optional<Observation> seen = Optional.empty();
@@ -62,26 +68,31 @@ final class JobRunner<S> extends AbstractBehavior<JobRunner.Command> {
     private JobRunner(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            Jobs.Entry<S> entry,
+            Entry<P, S> entry,
             SharedStates shared,
-            JobParts parts) {
+            Supplier<P> configured) {
         super(context);
         this.timers = timers;
         this.entry = entry;
         this.shared = shared;
-        this.parts = parts;
+        this.configured = configured;
+        this.parts = configured.get();
         this.job = entry.create().apply(parts);
         this.state = job.initial();
         shared.follow(context.getSelf(), job::follows);
         supervised(() -> {});
     }
 
-    static <S> Behavior<Command> create(Jobs.Entry<S> entry, SharedStates shared, JobParts parts) {
+    static <P extends JobParts, S> Behavior<Command> create(
+            Entry<P, S> entry, SharedStates shared, Supplier<P> configured) {
         return Behaviors.withTimers(timers -> Behaviors.setup(context -> {
             try {
-                return new JobRunner<>(context, timers, entry, shared, parts);
+                return new JobRunner<>(context, timers, entry, shared, configured);
             } catch (RuntimeException e) {
-                parts.conditions().set(entry.name(), List.of(JobFailure.failed(entry.name(), JobFailure.reason(e))));
+                configured
+                        .get()
+                        .conditions()
+                        .set(entry.name(), List.of(JobFailure.failed(entry.name(), JobFailure.reason(e))));
                 throw e;
             }
         }));
@@ -210,7 +221,7 @@ final class JobRunner<S> extends AbstractBehavior<JobRunner.Command> {
     private void onConfigure(Configure configure) {
         retire(configure.finished());
         Settings before = parts.settings();
-        parts = configure.parts();
+        parts = configured.get();
         seen = Optional.empty();
         retryAt = Instant.MIN;
         job = entry.create().apply(parts);

@@ -1,18 +1,27 @@
 package io.etcdaws.jobs;
 
+import io.etcdaws.config.Settings;
+import io.etcdaws.etcd.MaintenanceClient;
+import io.etcdaws.jobs.JobRunner.Entry;
+import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
 import io.etcdaws.os.Threads;
+import io.etcdaws.peersfile.WitnessStore;
 import io.etcdaws.reconcile.LastSnapshots;
+import io.etcdaws.reconcile.MonotonicClock;
+import io.etcdaws.reconcile.OpenConditions;
 import io.etcdaws.reconcile.Round;
 import io.etcdaws.reconcile.RoundListener;
 import io.etcdaws.rules.backup.Provenance;
+import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.ImmediateSnapshot;
 import io.etcdaws.snapshot.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,62 +30,80 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** All jobs of periodic mode. They only listen to the rounds, and no method waits for them. */
 public final class Jobs implements RoundListener {
-    /** A job and its name in conditions. */
-    record Entry<S>(String name, Function<JobParts, Job<S>> create) {}
+    /** Receives what the jobs have found and done. */
+    public interface Reports extends BackupParts.Reports, Interventions {
+        default void quota(OptionalLong bytes) {}
 
-    static final List<Entry<?>> ALL = List.of(
+        default void agreement(Agreement agreement) {}
+    }
+
+    /** The collaborators of all jobs, for one configuration. */
+    public record Parts(
+            Settings settings,
+            MaintenanceClient client,
+            BackupStore store,
+            Drill drill,
+            OwnDisk disk,
+            WitnessStore witnesses,
+            MonotonicClock clock,
+            OpenConditions conditions,
+            Jobs.Reports reports)
+            implements BackupParts {}
+
+    static final List<Entry<Parts, ?>> ALL = List.of(
             new Entry<>("snapshot", SnapshotJob::new),
             new Entry<>("drill", DrillJob::new),
             new Entry<>("prune", PruneJob::new),
             new Entry<>(RecordJob.NAME, RecordJob::new),
             new Entry<>("extra-snapshot", ExtraSnapshotJob::new),
             new Entry<>("restorable", RestorableJob::new),
-            new Entry<>("compare", CompareJob::new),
+            new Entry<>("compare", it -> new CompareJob(it, it.witnesses(), it.reports(), it.reports()::agreement)),
             new Entry<>("mark-suspect", MarkSuspectJob::new),
-            new Entry<>("defragment", DefragmentJob::new),
-            new Entry<>("quota", QuotaJob::new),
-            new Entry<>(DiskJob.NAME, DiskJob::new),
-            new Entry<>("leader", LeaderJob::new));
+            new Entry<>("defragment", it -> new DefragmentJob(it, it.disk())),
+            new Entry<>("quota", it -> new QuotaJob(it, it.disk(), it.reports()::quota)),
+            new Entry<>(DiskJob.NAME, it -> new DiskJob(it, it.disk())),
+            new Entry<>("leader", it -> new LeaderJob(it, it.reports())));
 
-    private final List<Entry<?>> entries;
+    private final List<Entry<Parts, ?>> entries;
     private final SharedStates states = new SharedStates();
     private final List<ActorRef<JobRunner.Command>> runners = new ArrayList<>();
-    private Optional<BackupStore> store = Optional.empty();
+    private volatile Optional<Parts> configured = Optional.empty();
     private Optional<Observation> latest = Optional.empty();
 
     public Jobs() {
         this(ALL);
     }
 
-    Jobs(List<Entry<?>> entries) {
+    Jobs(List<Entry<Parts, ?>> entries) {
         this.entries = entries;
     }
 
     /** Starts the jobs as children of periodic mode, or gives them a new configuration. That cancels their work. */
-    public synchronized void configure(ActorContext<?> parent, JobParts parts) {
+    public synchronized void configure(ActorContext<?> parent, Parts parts) {
+        Optional<Parts> old = configured;
+        configured = Optional.of(parts);
         if (runners.isEmpty()) {
-            entries.forEach(
-                    entry -> runners.add(parent.spawn(JobRunner.create(entry, states, parts), "job-" + entry.name())));
+            entries.forEach(entry -> runners.add(parent.spawn(
+                    JobRunner.create(entry, states, () -> configured.orElseThrow()), "job-" + entry.name())));
         } else {
-            retireAll(finished -> new JobRunner.Configure(parts, finished));
+            retireAll(old, JobRunner.Configure::new);
         }
-        store = Optional.of(parts.store());
     }
 
     /** Cancels all work. The result is complete when the jobs have finished, which may be never. */
     public synchronized CompletionStage<?> stop() {
-        return retireAll(JobRunner.Stop::new);
+        return retireAll(configured, JobRunner.Stop::new);
     }
 
-    private CompletionStage<?> retireAll(Function<CompletableFuture<Void>, JobRunner.Command> message) {
+    private CompletionStage<?> retireAll(
+            Optional<Parts> old, Function<CompletableFuture<Void>, JobRunner.Command> message) {
         CompletableFuture<Void> all = CompletableFuture.allOf();
         for (ActorRef<JobRunner.Command> runner : runners) {
             CompletableFuture<Void> finished = new CompletableFuture<>();
             runner.tell(message.apply(finished));
             all = CompletableFuture.allOf(all, finished);
         }
-        Optional<BackupStore> old = store;
-        return all.thenRun(() -> old.ifPresent(BackupStore::close));
+        return all.thenRun(() -> old.ifPresent(it -> it.store().close()));
     }
 
     /** The backup goes on after a round that has failed, for example because AWS did not answer. */
@@ -89,11 +116,11 @@ public final class Jobs implements RoundListener {
 
     /** The latest verdict about this node's member. */
     public Agreement agreement() {
-        return CompareJob.agreementIn(states.all());
+        return Occasion.agreementIn(states.all());
     }
 
     /** Saves the last snapshot of a terminating node. It is no job: a round asks for it, and it has no deadline. */
-    public Optional<LastSnapshots.Saver> lastSnapshots(JobParts parts) {
+    public Optional<LastSnapshots.Saver> lastSnapshots(Parts parts) {
         return parts.settings()
                 .snapshots()
                 .location()
@@ -102,7 +129,7 @@ public final class Jobs implements RoundListener {
     }
 
     /** It may be the last copy, so even a member that differs saves it, as a suspect one. */
-    private String saveLast(JobParts parts, Observation seen) throws IOException {
+    private String saveLast(Parts parts, Observation seen) throws IOException {
         try (BackupStore own = parts.store().another()) {
             Snapshot saved = ImmediateSnapshot.save(
                     own.snapshots(seen).from(Provenance.of(seen, agreement())),

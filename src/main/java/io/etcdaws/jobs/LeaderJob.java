@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Watches the disk of this node's member while it leads, and moves the leadership as {@link SlowLeader} decides. */
-record LeaderJob(JobParts parts) implements Job<LeaderJob.State> {
+record LeaderJob(JobParts parts, Interventions interventions) implements Job<LeaderJob.State> {
     private static final Logger log = LoggerFactory.getLogger(LeaderJob.class);
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -85,11 +85,10 @@ record LeaderJob(JobParts parts) implements Job<LeaderJob.State> {
             return after;
         }
         MemberId to = move.get().to().id();
-        parts.reports()
-                .carryOut(
-                        seen,
-                        move.get().intervention(),
-                        () -> EtcdException.await(parts.client().transferLeadership(own, to)));
+        interventions.carryOut(
+                seen,
+                move.get().intervention(),
+                () -> EtcdException.await(parts.client().transferLeadership(own, to)));
         return SlowLeader.NOT_MEASURED;
     }
 

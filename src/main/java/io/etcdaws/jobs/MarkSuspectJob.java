@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Marks the snapshots of this node's member as suspect once its data is proven to differ. */
-record MarkSuspectJob(JobParts parts) implements Job<MarkSuspectJob.State> {
+record MarkSuspectJob(BackupParts parts) implements Job<MarkSuspectJob.State> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectJob.class);
 
     /**

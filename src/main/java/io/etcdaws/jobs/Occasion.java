@@ -15,16 +15,30 @@ import java.util.Optional;
  * @param states of all jobs, by their class
  */
 record Occasion(Observation seen, boolean fresh, Instant now, Instant wallClock, Map<Class<?>, Object> states) {
+    /** The state of a job that knows whether this member's data agrees with that of the others. */
+    interface HasAgreement {
+        Agreement agreement();
+    }
+
     <T> Optional<T> stateOf(Class<T> type) {
         return Optional.ofNullable(states.get(type)).map(type::cast);
     }
 
-    /** The latest verdict about this node's member. */
-    Agreement agreement() {
-        return CompareJob.agreementIn(states);
-    }
-
     boolean hasReached(Instant moment) {
         return !now.isBefore(moment);
+    }
+
+    /** The latest verdict about this node's member. */
+    Agreement agreement() {
+        return agreementIn(states);
+    }
+
+    static Agreement agreementIn(Map<Class<?>, Object> states) {
+        for (Object state : states.values()) {
+            if (state instanceof HasAgreement compared) {
+                return compared.agreement();
+            }
+        }
+        return Agreement.UNKNOWN;
     }
 }

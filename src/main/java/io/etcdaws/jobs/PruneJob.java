@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes what is no longer needed after this node has saved a snapshot. It waits for the drill, which reads older files. */
-record PruneJob(JobParts parts) implements BackupJob<PruneJob.State> {
+record PruneJob(BackupParts parts) implements BackupJob<PruneJob.State> {
     private static final Logger log = LoggerFactory.getLogger(PruneJob.class);
 
     private static final Duration DEADLINE = Duration.ofHours(1);

@@ -3,15 +3,17 @@ package io.etcdaws.jobs;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.etcd.MaintenanceClient;
 import io.etcdaws.maintenance.Defragmenter;
+import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.model.PeerState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Reads the quota of this node's database, for the web page. Not in every round, because etcd's metrics are long. */
-record QuotaJob(JobParts parts) implements Job<QuotaJob.State> {
+record QuotaJob(JobParts parts, OwnDisk disk, Consumer<OptionalLong> listener) implements Job<QuotaJob.State> {
     record State(OptionalLong quota, Instant next) {}
 
     @Override
@@ -31,7 +33,7 @@ record QuotaJob(JobParts parts) implements Job<QuotaJob.State> {
     }
 
     private UnaryOperator<State> read(Occasion occasion) {
-        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), parts.disk());
+        Defragmenter defragmenter = new Defragmenter(parts.client(), parts.endpoints(), disk);
         OptionalLong quota =
                 EtcdException.await(defragmenter.quotaAt(occasion.seen().self().address()));
         return state -> new State(quota, occasion.now().plus(retryAfter()));
@@ -39,6 +41,6 @@ record QuotaJob(JobParts parts) implements Job<QuotaJob.State> {
 
     @Override
     public void report(State state) {
-        parts.reports().quota(state.quota());
+        listener.accept(state.quota());
     }
 }

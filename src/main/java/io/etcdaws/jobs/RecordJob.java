@@ -35,23 +35,23 @@ final class RecordJob implements BackupJob<RecordJob.State> {
         }
     }
 
-    private final JobParts parts;
+    private final BackupParts parts;
     private final Overflow.Limits limits;
 
     /** Only the work uses it. */
     private Optional<ClusterRecorder> recorder = Optional.empty();
 
-    RecordJob(JobParts parts) {
+    RecordJob(BackupParts parts) {
         this(parts, Overflow.Limits.USUAL);
     }
 
-    RecordJob(JobParts parts, Overflow.Limits limits) {
+    RecordJob(BackupParts parts, Overflow.Limits limits) {
         this.parts = parts;
         this.limits = limits;
     }
 
     @Override
-    public JobParts parts() {
+    public BackupParts parts() {
         return parts;
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Tells how far the backup is behind, and what can be restored, also while the recording hangs. Listing costs money, so it rarely reads
  * the store, and follows the recording in between.
  */
-record RestorableJob(JobParts parts) implements BackupJob<RestorableJob.State> {
+record RestorableJob(BackupParts parts) implements BackupJob<RestorableJob.State> {
     private static final Duration BETWEEN_READS = Duration.ofMinutes(5);
     private static final Duration BETWEEN_FULL_READS = Duration.ofMinutes(30);
     private static final Duration WHILE_SNAPSHOT_IS_AWAITED = Duration.ofSeconds(15);

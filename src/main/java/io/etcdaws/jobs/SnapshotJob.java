@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Saves a snapshot in each interval. When this node's {@link SnapshotTurn} has come, it lists the store, and saves one if it is missing. */
-record SnapshotJob(JobParts parts) implements BackupJob<SnapshotJob.State> {
+record SnapshotJob(BackupParts parts) implements BackupJob<SnapshotJob.State> {
     private static final Logger log = LoggerFactory.getLogger(SnapshotJob.class);
 
     /**

@@ -3,11 +3,9 @@ package io.etcdaws.management;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import io.etcdaws.model.Describe;
-import io.etcdaws.rules.doctor.ClusterVerdict;
 import java.time.Instant;
 import java.util.Locale;
 
@@ -18,18 +16,11 @@ public final class Json {
     private static final JsonSerializer<Instant> MOMENTS =
             (moment, type, context) -> new JsonPrimitive(moment.toString());
 
-    private static final JsonSerializer<ClusterVerdict> VERDICTS = (verdict, type, context) -> {
-        JsonObject json = new JsonObject();
-        json.addProperty("level", Describe.name(verdict.level()));
-        json.addProperty("text", verdict.text());
-        return json;
-    };
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()
             .disableHtmlEscaping()
             .registerTypeHierarchyAdapter(Enum.class, NAMES)
             .registerTypeAdapter(Instant.class, MOMENTS)
-            .registerTypeAdapter(ClusterVerdict.class, VERDICTS)
             .create();
 
     private Json() {}

@@ -16,4 +16,9 @@ public record Database(long size, long inUse, boolean noSpace, boolean corrupt) 
     public long free() {
         return size - inUse;
     }
+
+    /** A number that rises with each change of users and roles. Turning authentication on does not raise etcd's own, but turning it off does. */
+    public static long usersVersion(long authRevision, boolean requiresLogin) {
+        return 2 * authRevision + (requiresLogin ? 1 : 0);
+    }
 }

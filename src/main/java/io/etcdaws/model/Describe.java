@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 
 /** Describes what was seen, for logs, plans and reasons. */
 public final class Describe {
+    private static final int LONGEST_QUOTE = 256;
+
     private Describe() {}
 
     /** What EC2 says about the instance of a member. */
@@ -156,5 +158,11 @@ public final class Describe {
 
     public static String megabytes(long bytes) {
         return bytes / 1_000_000 + " MB";
+    }
+
+    /** Quotes damaged content, which may be long or binary. */
+    public static String quoted(String text) {
+        String start = text.length() > LONGEST_QUOTE ? text.substring(0, LONGEST_QUOTE) + "..." : text;
+        return "\"" + start.replaceAll("\\p{Cntrl}", "?") + "\"";
     }
 }

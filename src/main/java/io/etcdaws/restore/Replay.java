@@ -22,7 +22,6 @@ import java.util.Optional;
  * <p>That etcd is one of two members, and the other does not exist. So it never leads, and no lease expires, which would use up revisions.
  */
 public record Replay(EtcdTool tool, Applier etcd) {
-    static final String DATABASE = "member/snap/db";
 
     /** Applies the log of a data directory. If that leads to the expected revision, the database has it afterwards. */
     public interface Applier {
@@ -40,7 +39,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
     public record Result(Path database, long from, long revision, ReplayProof proof) {}
 
     public static Replay withInstalledEtcd(EtcdTool tool, HttpEtcdClient client) throws Drill.Skipped {
-        return new Replay(tool, new ReplayingEtcd(ScratchProcess.installedEtcd(), client));
+        return new Replay(tool, new ReplayingEtcd(ScratchEtcd.installedEtcd(), client));
     }
 
     /**
@@ -59,7 +58,7 @@ public record Replay(EtcdTool tool, Applier etcd) {
         }
         tool.restoreWithoutQuorum(snapshot, directory);
         Files.delete(snapshot);
-        Path database = directory.resolve(DATABASE);
+        Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
         Optional<RecordedHash> hash = changes.hash().filter(it -> it.revision() >= from);
         long lastEntry;
         try (DatabaseFile file = new DatabaseFile(database)) {

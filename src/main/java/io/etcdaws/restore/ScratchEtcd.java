@@ -7,6 +7,7 @@ import io.etcdaws.model.Describe;
 import io.etcdaws.model.Endpoint;
 import io.etcdaws.os.Threads;
 import io.etcdaws.snapshot.DatabaseFile;
+import io.etcdaws.snapshot.Drill;
 import io.etcdaws.snapshot.Drill.Skipped;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,17 +49,17 @@ public record ScratchEtcd(HttpEtcdClient client) {
      */
     public Optional<String> serve(Path data) throws IOException, Skipped {
         boolean requiresLogin;
-        try (DatabaseFile file = new DatabaseFile(data.resolve(Replay.DATABASE))) {
+        try (DatabaseFile file = new DatabaseFile(data.resolve(DatabaseFile.IN_DATA_DIRECTORY))) {
             requiresLogin = file.requiresLogin();
         }
-        try (ScratchProcess etcd = ScratchProcess.start(ScratchProcess.installedEtcd(), data)) {
+        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
             awaitServing(etcd);
             return requiresLogin ? Threads.await(client.whyDenied(etcd.endpoint())) : Optional.empty();
         }
     }
 
     KeysHash hash(Path data, long revision) throws IOException, Skipped {
-        try (ScratchProcess etcd = ScratchProcess.start(ScratchProcess.installedEtcd(), data)) {
+        try (ScratchProcess etcd = ScratchProcess.start(installedEtcd(), data)) {
             awaitServing(etcd);
             etcd.awaitCompaction();
             return new Comparer(client, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
@@ -72,5 +73,11 @@ public record ScratchEtcd(HttpEtcdClient client) {
     /** Metrics need no login, which this etcd could not check: it does not know how the cluster signs its tokens. */
     private boolean serves(Endpoint etcd) {
         return Threads.await(client.metrics(etcd).handle((metrics, failure) -> failure == null && metrics.hasLeader()));
+    }
+
+    static Path installedEtcd() throws Drill.Skipped {
+        return EtcdTool.findProgram("etcd")
+                .orElseThrow(() ->
+                        new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
     }
 }

@@ -9,7 +9,6 @@ import io.etcdaws.os.Retry;
 import io.etcdaws.os.Threads;
 import io.etcdaws.rules.doctor.EtcdError;
 import io.etcdaws.snapshot.DatabaseFile;
-import io.etcdaws.snapshot.Drill;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,7 +48,7 @@ final class ScratchProcess implements AutoCloseable {
     private int attempts = 1;
 
     private ScratchProcess(Path data, Start start) throws IOException {
-        this.database = data.resolve(Replay.DATABASE);
+        this.database = data.resolve(DatabaseFile.IN_DATA_DIRECTORY);
         this.start = start;
         this.log = logOf(data);
         this.started = start.withFreePorts();
@@ -57,12 +56,6 @@ final class ScratchProcess implements AutoCloseable {
 
     private static Path logOf(Path data) {
         return data.resolveSibling("log");
-    }
-
-    static Path installedEtcd() throws Drill.Skipped {
-        return EtcdTool.findProgram("etcd")
-                .orElseThrow(() ->
-                        new Drill.Skipped("etcd is neither on the PATH nor in /usr/local/bin. " + EtcdTool.HOW_TO_GET));
     }
 
     /** An etcd that serves clients once it has a leader. */

@@ -4,6 +4,7 @@ import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.files.FileErrors;
 import io.etcdaws.model.Address;
 import io.etcdaws.model.ClusterId;
+import io.etcdaws.model.Database;
 import io.etcdaws.model.Instance;
 import io.etcdaws.model.InstanceId;
 import io.etcdaws.model.Observation;
@@ -17,7 +18,6 @@ import io.etcdaws.rules.backup.DataChoice;
 import io.etcdaws.rules.backup.DataVersion;
 import io.etcdaws.rules.backup.KnownData;
 import io.etcdaws.rules.backup.Moment;
-import io.etcdaws.rules.backup.UsersChoice;
 import io.etcdaws.snapshot.DamagedSnapshot;
 import io.etcdaws.snapshot.DatabaseFile;
 import io.etcdaws.snapshot.SnapshotFile;
@@ -207,7 +207,7 @@ final class Survey {
         return running;
     }
 
-    /** See {@link UsersChoice#version}. Only the database tells it for a snapshot, which is fetched for that. */
+    /** See {@link Database#usersVersion}. Only the database tells it for a snapshot, which is fetched for that. */
     OptionalLong usersVersion(Candidate of) {
         if (of.kind() == Kind.RUNNING_MEMBER) {
             return site.usersVersion(addressOf(of));
@@ -238,7 +238,7 @@ final class Survey {
 
     private static OptionalLong usersVersionIn(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return OptionalLong.of(UsersChoice.version(file.authRevision(), file.requiresLogin()));
+            return OptionalLong.of(Database.usersVersion(file.authRevision(), file.requiresLogin()));
         }
     }
 

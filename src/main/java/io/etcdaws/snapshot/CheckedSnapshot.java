@@ -5,7 +5,6 @@ import io.etcdaws.files.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -22,7 +21,7 @@ final class CheckedSnapshot extends BulkInputStream {
     private final String name;
     private final boolean mayLackHash;
     private final InputStream snapshot;
-    private final MessageDigest digest = sha256Digest();
+    private final MessageDigest digest = SnapshotStore.sha256Digest();
 
     /** The last bytes read, which may be the hash. */
     private final byte[] last = new byte[HASH_BYTES];
@@ -58,14 +57,6 @@ final class CheckedSnapshot extends BulkInputStream {
     /** Also accepts a copy of a database, which has no hash. */
     static CheckedSnapshot orDatabase(String name, InputStream snapshot) {
         return new CheckedSnapshot(name, snapshot, Optional.empty(), true);
-    }
-
-    static MessageDigest sha256Digest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 
 /** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. */
 public final class DatabaseFile implements Closeable {
+    public static final String IN_DATA_DIRECTORY = "member/snap/db";
+
     private static final int PAGE_HEADER_BYTES = 16;
     private static final int ELEMENT_BYTES = 16;
     private static final int BRANCH = 1;

@@ -242,7 +242,7 @@ final class S3Upload extends SnapshotStore.Upload {
     }
 
     private static String sha256(byte[] content, int length) {
-        MessageDigest hash = CheckedSnapshot.sha256Digest();
+        MessageDigest hash = SnapshotStore.sha256Digest();
         hash.update(content, 0, length);
         return Base64.getEncoder().encodeToString(hash.digest());
     }

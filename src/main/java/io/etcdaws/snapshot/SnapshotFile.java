@@ -62,7 +62,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     /** Appends the checksum that {@code etcdutl snapshot restore} requires, unless the database has it. */
     public static void addChecksum(Path database) throws IOException {
         if (Files.size(database) % CheckedSnapshot.SECTOR_BYTES == 0) {
-            MessageDigest digest = CheckedSnapshot.sha256Digest();
+            MessageDigest digest = SnapshotStore.sha256Digest();
             Files.copy(database, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             Files.write(database, digest.digest(), StandardOpenOption.APPEND);
         }

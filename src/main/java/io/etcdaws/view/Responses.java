@@ -56,11 +56,11 @@ public final class Responses {
      */
     public static Optional<HttpResponse> file(String path) {
         return List.of("", "page.css", "page.js").contains(path)
-                ? Optional.of(file(Responses.class, path.isEmpty() ? "page.html" : path))
+                ? Optional.of(file(Responses.class, "/io/etcdaws/view/" + (path.isEmpty() ? "page.html" : path)))
                 : Optional.empty();
     }
 
-    /** Answers with a file beside this class. */
+    /** Answers with a resource, whose name may be relative to a class. */
     public static HttpResponse file(Class<?> home, String name) {
         try (InputStream file = Objects.requireNonNull(home.getResourceAsStream(name), name)) {
             ContentType type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)), name);

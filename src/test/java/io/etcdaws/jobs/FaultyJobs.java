@@ -31,16 +31,16 @@ public final class FaultyJobs implements AutoCloseable {
         this.hangs = hangs;
         this.jobs = new Jobs(Jobs.ALL.stream()
                 .filter(entry -> names.contains(entry.name()))
-                .<Jobs.Entry<?>>map(this::alwaysDue)
+                .<JobRunner.Entry<Jobs.Parts, ?>>map(this::alwaysDue)
                 .toList());
     }
 
     public static List<String> names() {
-        return Jobs.ALL.stream().map(Jobs.Entry::name).toList();
+        return Jobs.ALL.stream().map(JobRunner.Entry::name).toList();
     }
 
-    public JobParts parts(Settings settings, MonotonicClock clock) {
-        return new JobParts(
+    public Jobs.Parts parts(Settings settings, MonotonicClock clock) {
+        return new Jobs.Parts(
                 settings,
                 faulty(MaintenanceClient.class),
                 new BackupStore(seen -> faulty(SnapshotStore.class)),
@@ -71,8 +71,8 @@ public final class FaultyJobs implements AutoCloseable {
     }
 
     /** A job that waits for another one's result gets work that meets the fault directly. */
-    private <S> Jobs.Entry<S> alwaysDue(Jobs.Entry<S> entry) {
-        return new Jobs.Entry<>(entry.name(), parts -> new Job<S>() {
+    private <S> JobRunner.Entry<Jobs.Parts, S> alwaysDue(JobRunner.Entry<Jobs.Parts, S> entry) {
+        return new JobRunner.Entry<>(entry.name(), parts -> new Job<S>() {
             private final Job<S> real = entry.create().apply(parts);
 
             @Override

@@ -37,7 +37,7 @@ import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 
 /** Runs jobs in their real runners, on the test's clock and thread. Each call returns when all work has ended. */
-final class JobBench implements JobReports {
+final class JobBench implements Jobs.Reports {
     final OpenConditions conditions = new OpenConditions();
     final SharedStates states = new SharedStates();
     final Map<String, String> variables = new HashMap<>(Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "file:///backup"));
@@ -68,8 +68,8 @@ final class JobBench implements JobReports {
                         .get()));
     }
 
-    JobParts parts() {
-        return new JobParts(
+    Jobs.Parts parts() {
+        return new Jobs.Parts(
                 Settings.load(Defaults.PERIODIC_MODE, variables),
                 client,
                 new BackupStore(seen -> store),
@@ -85,8 +85,8 @@ final class JobBench implements JobReports {
         Jobs.ALL.stream().filter(entry -> List.of(names).contains(entry.name())).forEach(this::start);
     }
 
-    void start(Jobs.Entry<?> entry) {
-        runners.add(BehaviorTestKit.create(JobRunner.create(entry, states, parts()), entry.name()));
+    void start(JobRunner.Entry<Jobs.Parts, ?> entry) {
+        runners.add(BehaviorTestKit.create(JobRunner.create(entry, states, this::parts), entry.name()));
     }
 
     /** Stands in for the job that compares. */
@@ -105,7 +105,7 @@ final class JobBench implements JobReports {
     }
 
     void reload() {
-        tell(new JobRunner.Configure(parts(), new CompletableFuture<>()));
+        tell(new JobRunner.Configure(new CompletableFuture<>()));
     }
 
     void tell(JobRunner.Command message) {

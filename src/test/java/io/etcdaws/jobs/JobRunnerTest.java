@@ -66,7 +66,7 @@ class JobRunnerTest {
 
     @BeforeEach
     void start() {
-        jobs.start(new Jobs.Entry<>("count", parts -> new Counting()));
+        jobs.start(new JobRunner.Entry<>("count", parts -> new Counting()));
         jobs.conditions.listen((started, ended) -> {
             started.forEach(it -> news.add(it.message()));
             ended.forEach(it -> news.add("resolved"));
@@ -163,7 +163,7 @@ class JobRunnerTest {
         assertEquals(1, begun.get());
 
         CompletableFuture<Void> retired = new CompletableFuture<>();
-        jobs.tell(new JobRunner.Configure(jobs.parts(), retired));
+        jobs.tell(new JobRunner.Configure(retired));
         jobs.round(seen);
         assertEquals(List.of(), jobs.kinds());
         assertFalse(retired.isDone());

@@ -58,7 +58,7 @@ final class RecordingCluster implements AutoCloseable {
             jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> etcd));
             jobs.variables.put("ETCD_AWS_CHANGES_INTERVAL", interval.toSeconds() + "s");
             jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", snapshotInterval.toSeconds() + "s");
-            jobs.start(new Jobs.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));
+            jobs.start(new JobRunner.Entry<>(RecordJob.NAME, parts -> new RecordJob(parts, limits)));
             jobs.start("extra-snapshot");
         }
 

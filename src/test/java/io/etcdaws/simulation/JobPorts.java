@@ -6,8 +6,6 @@ import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.EtcdException;
 import io.etcdaws.jobs.BackupStore;
-import io.etcdaws.jobs.JobParts;
-import io.etcdaws.jobs.JobReports;
 import io.etcdaws.jobs.Jobs;
 import io.etcdaws.maintenance.OwnDisk;
 import io.etcdaws.model.Agreement;
@@ -40,7 +38,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
-final class JobPorts implements OwnDisk, WitnessStore, JobReports {
+final class JobPorts implements OwnDisk, WitnessStore, Jobs.Reports {
     static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     static final Duration RETENTION = Duration.ofSeconds(60);
 
@@ -72,7 +70,7 @@ final class JobPorts implements OwnDisk, WitnessStore, JobReports {
                         Optional.empty(),
                         this::load,
                         (settings, outcome) -> {
-                            JobParts parts = parts(settings);
+                            Jobs.Parts parts = parts(settings);
                             jobs.configure(context, parts);
                             saver = jobs.lastSnapshots(parts);
                             return reconciler.apply(outcome);
@@ -97,8 +95,8 @@ final class JobPorts implements OwnDisk, WitnessStore, JobReports {
                 .build();
     }
 
-    private JobParts parts(Settings settings) {
-        return new JobParts(
+    private Jobs.Parts parts(Settings settings) {
+        return new Jobs.Parts(
                 settings,
                 new MaintenancePort(world, program),
                 new BackupStore(seen -> world.store.portOf(program)),

@@ -39,7 +39,7 @@ public final class FaultyStore implements SnapshotStore {
 
     /** A member whose database has this content. */
     public static MemberSnapshot member(long revision, byte[] content) {
-        byte[] hash = CheckedSnapshot.sha256Digest().digest(content);
+        byte[] hash = SnapshotStore.sha256Digest().digest(content);
         InputStream data = new ByteArrayInputStream(ByteBuffer.allocate(content.length + hash.length)
                 .put(content)
                 .put(hash)

@@ -172,7 +172,7 @@ class S3StoreTest {
     private Optional<Snapshot> saveSnapshot() throws IOException {
         byte[] content = new byte[TWO_PARTS];
         new Random(1).nextBytes(content);
-        byte[] hash = CheckedSnapshot.sha256Digest().digest(content);
+        byte[] hash = SnapshotStore.sha256Digest().digest(content);
         byte[] streamed = ByteBuffer.allocate(TWO_PARTS + hash.length)
                 .put(content)
                 .put(hash)

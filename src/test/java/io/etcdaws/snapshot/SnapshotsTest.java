@@ -428,7 +428,7 @@ class SnapshotsTest {
 
     /** Appends the hash to the content, as etcd does in a snapshot stream. */
     private static byte[] streamed(byte[] content) {
-        byte[] hash = CheckedSnapshot.sha256Digest().digest(content);
+        byte[] hash = SnapshotStore.sha256Digest().digest(content);
         return ByteBuffer.allocate(content.length + hash.length)
                 .put(content)
                 .put(hash)

@@ -2,9 +2,11 @@ package io.etcdaws.rules.backup;
 
 import io.etcdaws.model.Agreement;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Member;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.SeenCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,5 +68,16 @@ public record SnapshotTurn(int rank, boolean eligible) {
      */
     public boolean isOverdue(Duration sinceLast, Duration interval) {
         return sinceLast.compareTo(interval.plus(interval.dividedBy(10).multipliedBy(rank + 1L))) >= 0;
+    }
+
+    /** Whether this node may upgrade the cluster: unless every voter has reported that its etcd is not older. */
+    public static boolean mayBeUpgrading(Observation seen) {
+        return !(seen.ownEtcd() instanceof Serving own)
+                || SeenCluster.in(seen)
+                        .filter(cluster -> cluster.view().voters().stream()
+                                .map(cluster.view()::stateOf)
+                                .allMatch(state -> state instanceof Serving other
+                                        && !EtcdVersion.isNewer(own.version(), other.version())))
+                        .isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.rules.backup;
 
+import io.etcdaws.model.Database;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,12 +13,7 @@ import java.util.function.Function;
  * the latest users is taken. Later users in other data are named.
  */
 public record UsersChoice(Candidate data, List<String> warnings) {
-    private static final long NEVER_CHANGED = version(1, false);
-
-    /** A number that rises with each change of users and roles. Turning authentication on does not raise etcd's own, but turning it off does. */
-    public static long version(long authRevision, boolean requiresLogin) {
-        return 2 * authRevision + (requiresLogin ? 1 : 0);
-    }
+    private static final long NEVER_CHANGED = Database.usersVersion(1, false);
 
     /**
      * Compares the data with the highest revision with all that runs or lies on a disk.

@@ -1,5 +1,7 @@
 package io.etcdaws.rules.certificates;
 
+import io.etcdaws.rules.doctor.Conditions;
+
 /** The files with a node's certificates, keys and tokens. */
 public enum PkiFile {
     NODE_KEY("node-key.pem", true),
@@ -14,7 +16,7 @@ public enum PkiFile {
     TOKEN("token", true),
     TOKEN_KEY("token-key.pem", true);
 
-    public static final String DIRECTORY = "/etc/etcd-aws/pki";
+    public static final String DIRECTORY = Conditions.OWN_CERTIFICATES;
 
     private final String fileName;
     private final boolean secret;

@@ -139,4 +139,11 @@ public record ClusterVerdict(Level level, String state, String detail) {
     public boolean fails() {
         return level == Level.PROBLEM || level == Level.DOWN;
     }
+
+    /** The verdict as the JSON of commands shows it. */
+    public record Shown(Level level, String text) {}
+
+    public Shown shown() {
+        return new Shown(level, text());
+    }
 }

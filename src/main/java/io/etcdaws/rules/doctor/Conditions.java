@@ -26,7 +26,6 @@ import io.etcdaws.model.Policy.Role;
 import io.etcdaws.model.Shell;
 import io.etcdaws.model.Sighting;
 import io.etcdaws.model.Trial;
-import io.etcdaws.rules.certificates.PkiFile;
 import io.etcdaws.rules.membership.Forming;
 import io.etcdaws.rules.membership.Rebuilding;
 import io.etcdaws.rules.membership.Removal;
@@ -47,6 +46,9 @@ import java.util.stream.Collectors;
 
 /** Finds what needs an operator's attention. The same situation always gives the same texts, so that logs do not repeat them. */
 public final class Conditions {
+    /** The directory of the certificates that etcd-aws renews itself. */
+    public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
+
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
     private final Observation observation;
@@ -85,7 +87,7 @@ public final class Conditions {
         String when = expiry.isBefore(now)
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
-        String fix = file.startsWith(PkiFile.DIRECTORY + "/")
+        String fix = file.startsWith(OWN_CERTIFICATES + "/")
                 ? "etcd-aws certificates renew, as root on this node. If the authority itself expires, follow \"Rotate certificates\" in docs/runbooks.md"
                 : "replace that file, which etcd-aws does not renew";
         return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix))

@@ -2,8 +2,6 @@ package io.etcdaws.rules.doctor;
 
 import io.etcdaws.model.EtcdVersion;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.SeenCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,17 +45,6 @@ public final class Upgrade {
                     "upgrade", "ready for the upgrade; see \"Upgrade etcd\" in docs/upgrades.md", Optional.empty()));
         }
         return upgrade.checks;
-    }
-
-    /** Whether this node may upgrade the cluster: unless every voter has reported that its etcd is not older. */
-    public static boolean mayBeUnderWay(Observation seen) {
-        return !(seen.ownEtcd() instanceof Serving own)
-                || SeenCluster.in(seen)
-                        .filter(cluster -> cluster.view().voters().stream()
-                                .map(cluster.view()::stateOf)
-                                .allMatch(state -> state instanceof Serving other
-                                        && !EtcdVersion.isNewer(own.version(), other.version())))
-                        .isEmpty();
     }
 
     private void checkVersion(String text) {

@@ -163,7 +163,7 @@ public record Forming(Observation observation, Policy policy) {
         if (!tag.isReadable()) {
             return Optional.of(new Refuse(
                     "give --force-new-cluster the id of the lost cluster",
-                    RULE.because("no node could read a tag that names " + UnknownFormat.quoted(old.get()))));
+                    RULE.because("no node could read a tag that names " + Describe.quoted(old.get()))));
         }
         Reason reason =
                 RULE.because("--force-new-cluster gave up cluster " + old.get() + EtcdsOwnToken.remark(policy, old));

@@ -2,6 +2,7 @@ package io.etcdaws.rules.membership;
 
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.InstanceId;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,7 +34,7 @@ public final class InstanceNote {
         Matcher words = FORM.matcher(text);
         Optional<InstanceId> instance = words.matches() ? InstanceId.fromName(words.group(1)) : Optional.empty();
         if (instance.isEmpty() || isCutOff(words.group(2), data)) {
-            return data.withUnreadableNote("contains " + UnknownFormat.quoted(text));
+            return data.withUnreadableNote("contains " + Describe.quoted(text));
         }
         boolean ofThisData = words.group(2) == null || words.group(2).equals(ids(data.identity()));
         return ofThisData ? data.writtenOn(instance.get()) : data;

@@ -20,7 +20,6 @@ public final class UnknownFormat {
                     + " group's tag (group.cluster-tag) to the id of the cluster that has your data; etcd-aws plan shows the ids";
 
     private static final Rule RULE = Rule.REFUSE_UNKNOWN_FORMAT;
-    private static final int LONGEST_QUOTE = 256;
 
     private UnknownFormat() {}
 
@@ -56,14 +55,8 @@ public final class UnknownFormat {
 
     public static Optional<Refuse> ofTag(Optional<ClusterTag> tag) {
         return tag.filter(it -> !it.isReadable())
-                .map(it ->
-                        "the group's tag is " + quoted(it.toString()) + ", which this version of etcd-aws cannot read")
+                .map(it -> "the group's tag is " + Describe.quoted(it.toString())
+                        + ", which this version of etcd-aws cannot read")
                 .map(why -> new Refuse(FIX_FOR_TAG, RULE.because(why)));
-    }
-
-    /** Damaged content may be long or binary. */
-    static String quoted(String text) {
-        String start = text.length() > LONGEST_QUOTE ? text.substring(0, LONGEST_QUOTE) + "..." : text;
-        return "\"" + start.replaceAll("\\p{Cntrl}", "?") + "\"";
     }
 }

@@ -14,6 +14,7 @@ import io.etcdaws.rules.backup.Backups;
 import io.etcdaws.rules.backup.EarlierSnapshots;
 import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.backup.SnapshotPoint;
+import io.etcdaws.rules.backup.SnapshotTurn;
 import io.etcdaws.rules.doctor.Checkup.Facts;
 import io.etcdaws.rules.membership.Scene;
 import java.time.Duration;
@@ -308,7 +309,7 @@ class CheckupTest {
     }
 
     private static boolean upgrades(Scene scene) {
-        return Upgrade.mayBeUnderWay(scene.observation());
+        return SnapshotTurn.mayBeUpgrading(scene.observation());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Condition;
+import io.etcdaws.model.Describe;
 import io.etcdaws.model.Notice;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.rules.doctor.Conditions;
@@ -99,7 +100,7 @@ class UnknownFormatTest {
 
     @Test
     void quotesOnlyThePrintableStartOfDamagedContent() {
-        String quoted = UnknownFormat.quoted("a\0\nb" + "x".repeat(5000));
+        String quoted = Describe.quoted("a\0\nb" + "x".repeat(5000));
         assertTrue(quoted.matches("\"a[?][?]bx{252}[.]{3}\""), quoted);
     }
 

@@ -4,6 +4,11 @@ import io.etcdaws.aws.AwsFailure;
 import io.etcdaws.aws.AwsGroupSource;
 import io.etcdaws.aws.BlockingCall;
 import io.etcdaws.aws.CallListener;
+import io.etcdaws.cli.ClusterAccess;
+import io.etcdaws.cli.Session;
+import io.etcdaws.commands.BackupAccess;
+import io.etcdaws.commands.PeriodicStatus;
+import io.etcdaws.commands.RecordingFacts;
 import io.etcdaws.config.Settings;
 import io.etcdaws.etcd.CredentialFiles;
 import io.etcdaws.etcd.Credentials;
@@ -16,10 +21,14 @@ import io.etcdaws.model.MemberId;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.Policy;
 import io.etcdaws.model.Transition;
 import io.etcdaws.os.Threads;
+import io.etcdaws.rules.doctor.Check;
 import io.etcdaws.rules.doctor.Checkup;
+import io.etcdaws.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -38,12 +47,53 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Collects what a checkup needs besides the observation. Blocks. */
-public record CheckupFacts(Settings settings, ActorSystem<?> system, MaintenanceClient client) {
+/** Collects the facts that {@code status}, {@code doctor} and the page show. It blocks. */
+public record HealthCollector(
+        Purpose purpose,
+        Settings settings,
+        ActorSystem<?> system,
+        MaintenanceClient client,
+        Function<URI, SnapshotStore> stores,
+        BackupFacts.RecordingSource recording) {
+    public enum Purpose {
+        /** It must answer fast, so it trusts what periodic mode knows about the recording. */
+        STATUS,
+        /** It lists all recorded changes, and tests a member's permissions to write. */
+        DOCTOR,
+        PAGE
+    }
 
-    /** The conditions are those of periodic mode, if it answers. The patience is for the metrics of all members together. */
-    public Checkup.Facts of(Observation seen, BackupFacts backup, Optional<List<Condition>> open, Duration patience)
+    public record Health(Observation seen, Policy policy, Checkup.Facts facts) {
+        public List<Check> checks() {
+            return Checkup.of(seen, policy, facts);
+        }
+    }
+
+    /** Collects for a command, which must also examine this node's data. */
+    public static Health collect(
+            Purpose purpose, Session session, Observation observed, Optional<PeriodicStatus> periodic)
             throws CredentialsException {
+        Settings settings = session.settings();
+        ClusterAccess cluster = ClusterAccess.of(session);
+        Observation seen = new Examiner(settings).addTo(observed, settings.policy());
+        RecordingFacts recording = new RecordingFacts(
+                settings, cluster, Optional.of(seen), () -> periodic.flatMap(it -> it.health(settings)));
+        return new HealthCollector(
+                        purpose,
+                        settings,
+                        session.system(),
+                        cluster.client(),
+                        BackupAccess.of(session)::presentStore,
+                        purpose == Purpose.STATUS ? recording::briefly : recording::of)
+                .collect(seen, periodic.flatMap(PeriodicStatus::open));
+    }
+
+    /** The open conditions are those of periodic mode, if it answers. */
+    public Health collect(Observation seen, Optional<List<Condition>> open) throws CredentialsException {
+        boolean triesToWrite = purpose == Purpose.DOCTOR && settings.policy().role() == Policy.Role.MEMBER;
+        Duration patience = purpose == Purpose.STATUS
+                ? settings.etcd().probeTimeout()
+                : settings.etcd().changeTimeout();
         Map<Address, MemberMetrics> metrics = new HashMap<>();
         Map<MemberId, Set<MemberId>> connections = new HashMap<>();
         List<Duration> clocksOff = new ArrayList<>();
@@ -68,7 +118,7 @@ public record CheckupFacts(Settings settings, ActorSystem<?> system, Maintenance
             missingHooks = Optional.of(BlockingCall.await(
                     settings.aws(),
                     () -> group.actions().missingHooks(seen.self(), seen.group().name())));
-            if (backup.triesToWrite()) {
+            if (triesToWrite) {
                 // A heartbeat only delays an action that is under way.
                 for (Transition transition : Transition.values()) {
                     BlockingCall.await(
@@ -81,7 +131,7 @@ public record CheckupFacts(Settings settings, ActorSystem<?> system, Maintenance
         } finally {
             group.close();
         }
-        return new Checkup.Facts(
+        Checkup.Facts facts = new Checkup.Facts(
                 Instant.now(),
                 denied,
                 missingHooks,
@@ -95,8 +145,9 @@ public record CheckupFacts(Settings settings, ActorSystem<?> system, Maintenance
                         .flatMapToLong(it -> it.quota().stream())
                         .min(),
                 connections,
-                backup.of(seen),
+                new BackupFacts(settings, stores, recording, triesToWrite).of(seen),
                 open);
+        return new Health(seen, settings.policy(), facts);
     }
 
     record Answer(Address address, MemberId member, MemberMetrics metrics, Instant receivedAt) {}

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-final class CheckupFactsTest {
+final class HealthCollectorTest {
     @Test
     void asksAllMembersBeforeItWaitsAndLeavesOutThoseThatHangOrFail() {
         Map<Address, PeerState> peers = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class CheckupFactsTest {
                         new CompletableFuture<>())
                 .iterator();
 
-        List<CheckupFacts.Answer> answers = CheckupFacts.askAll(
+        List<HealthCollector.Answer> answers = HealthCollector.askAll(
                 peers,
                 address -> {
                     if (address.equals(Samples.address(4))) {
@@ -44,6 +44,6 @@ final class CheckupFactsTest {
 
         assertEquals(
                 List.of(Samples.address(1)),
-                answers.stream().map(CheckupFacts.Answer::address).toList());
+                answers.stream().map(HealthCollector.Answer::address).toList());
     }
 }

@@ -2,27 +2,12 @@ package io.etcdaws.jobs;
 
 import io.etcdaws.etcd.ChangeOutcome;
 import io.etcdaws.etcd.EtcdException;
-import io.etcdaws.model.Agreement;
 import io.etcdaws.model.Observation;
-import io.etcdaws.rules.backup.Backups;
-import io.etcdaws.rules.backup.RecordingHealth;
 import io.etcdaws.rules.maintenance.Intervention;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 
-/** Receives what the jobs have found and done, for the status, the metrics and the audit log. Thread-safe, and never blocks. */
-@FunctionalInterface
-public interface JobReports {
-    default void backups(Backups backups) {}
-
-    /** Empty if no changes are recorded. */
-    default void recording(Optional<RecordingHealth> health) {}
-
-    default void quota(OptionalLong bytes) {}
-
-    default void agreement(Agreement agreement) {}
-
+/** Receives what jobs have done to the cluster, for the audit log and the page. It must be thread-safe, and must not block. */
+public interface Interventions {
     void tried(Observation seen, Intervention intervention, ChangeOutcome outcome);
 
     /** Makes a call to etcd that blocks, and reports its outcome. */
